@@ -114,8 +114,8 @@ TEST_CASE("drain: actors move with their state, and a rebalance brings them back
 TEST_CASE("drain: a node that stops moves its actors to cordoned members if there are no others") {
   TestCluster cluster(1, {}, sums());
   spawn_sums(cluster, 2);
-  auto& drainer = goakt::testkit::ClusterAccess::process(cluster, 0).maintenance().drainer();
-  REQUIRE(drainer.cordon({}).has_value());
+  auto& cordons = goakt::testkit::ClusterAccess::process(cluster, 0).maintenance().cordons();
+  REQUIRE(cordons.cordon({}).has_value());
   cluster.stop(2);
   CHECK(counts(cluster) == Counts{0, kActors, 0});
   cluster.stop(1);

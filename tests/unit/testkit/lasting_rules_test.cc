@@ -29,7 +29,7 @@ TEST_CASE("the database restores weights and cordons, but neither drains nor rem
   TestCluster cluster(1, {}, [](goakt::Plugin&) {});
   cluster.drain(2);
   REQUIRE(maintenance(cluster, 0).set_weight(7).has_value());
-  REQUIRE(maintenance(cluster, 1).drainer().cordon({"ada", "new disk"}).has_value());
+  REQUIRE(maintenance(cluster, 1).cordons().cordon({"ada", "new disk"}).has_value());
   lose_all_but_the_database(cluster);
   CHECK(status(cluster, 0).weight == 7);
   CHECK((status(cluster, 1).state == NodeState::cordoned));
@@ -53,7 +53,7 @@ TEST_CASE("rules are saved and restored as soon as the database returns") {
   cluster.disconnect_database(0);
   lose_all_but_the_database(cluster);
   CHECK(status(cluster, 0).weight == 100);
-  REQUIRE(maintenance(cluster, 0).drainer().cordon({}).has_value());
+  REQUIRE(maintenance(cluster, 0).cordons().cordon({}).has_value());
   cluster.heal();
   cluster.run_until([&] { return status(cluster, 0).weight == 7; });
   CHECK((status(cluster, 0).state == NodeState::cordoned));

@@ -120,8 +120,8 @@ TEST_CASE_FIXTURE(Shops, "an outbox and a projection leave a node that has lost 
   SUBCASE("for an active member") {}
   SUBCASE("although all others are cordoned") {
     for (const std::size_t node : {of_account, healthy}) {
-      auto& drainer = goakt::testkit::ClusterAccess::process(cluster, node).maintenance().drainer();
-      REQUIRE(drainer.cordon({}).has_value());
+      auto& cordons = goakt::testkit::ClusterAccess::process(cluster, node).maintenance().cordons();
+      REQUIRE(cordons.cordon({}).has_value());
     }
   }
   cluster.disconnect_database(of_outbox);

@@ -173,8 +173,8 @@ TEST_CASE("a durable grain does not ignore a field that a newer member may know"
 
 TEST_CASE("a newer member that is cordoned takes only the grains that need its version") {
   with_canary([](TestCluster& cluster) {
-    auto& drainer = goakt::testkit::ClusterAccess::process(cluster, kNew).maintenance().drainer();
-    REQUIRE(drainer.cordon({"ada", "canary"}).has_value());
+    auto& cordons = goakt::testkit::ClusterAccess::process(cluster, kNew).maintenance().cordons();
+    REQUIRE(cordons.cordon({"ada", "canary"}).has_value());
     cluster.advance(2s);
     CHECK(append(cluster, kNew, kDiary, "a") == "a");
     CHECK(cluster.node_of(kDiary) != kNew);

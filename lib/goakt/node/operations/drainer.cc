@@ -2,18 +2,16 @@
 
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/ports/remote.h"
+#include "goakt/base/assert.h"
 #include "goakt/base/async/block_on.h"
-#include "goakt/base/async/cancellation.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/cluster/members/current_view.h"
-#include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/placed_grain.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/loss_forecast.h"
 #include "goakt/cluster/placement/rule_check.h"
-#include "goakt/cluster/timing.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/node/operations/ending_schedules.h"
 #include "goakt/node/operations/internal/waiting_tells.h"
@@ -104,106 +102,21 @@ Status call_on_leave(const Dependencies& deps) {
 
 }  // namespace
 
-// -- The state of the node
-
-std::string Drainer::name() const {
-  return deps_.view.name_of(deps_.view.self_id());
-}
-
-// A node starts cordoned only because of a rule.
-Drainer::Drainer(const Dependencies& deps, OperationRunner& runner)
-    : deps_(deps),
-      runner_(runner),
-      has_cordon_rule_(deps.placement.states()->own().state == NodeState::cordoned) {}
-
 OrProblem<void> Drainer::check_idle() const {
   return runner_.strand().access([this] { return check_no_drain(); });
 }
 
 OrProblem<void> Drainer::check_no_drain() const {
-  if (has_decided_to_leave_ || shutdown_began_)
-    return problem(Problem::wrong_state, name() + " is leaving the cluster");
+  if (has_decided_to_leave_ || is_shutting_down_)
+    return problem(Problem::wrong_state, state_.name() + " is leaving the cluster");
   if (operation_ && !operation_->has_finished())
-    return problem(Problem::drain_in_progress, name() + " is being drained by " + operation_->id(),
-                   "wait for the operation, or end it: goaktctl drain --cancel " + name());
+    return problem(Problem::drain_in_progress,
+                   state_.name() + " is being drained by " + operation_->id(),
+                   "wait for the operation, or end it: goaktctl drain --cancel " + state_.name());
   return {};
 }
 
-void Drainer::set_state(NodeState state, const Cause& cause) {
-  if (deps_.placement.states()->own().state == state) return;
-  const WallTime now = deps_.clock.wall();
-  deps_.placement.states()->change_own([&](cluster::MemberStatus& status) {
-    if (status.state == NodeState::active || !cause.reason.empty()) {
-      status.reason = cause.reason;
-      status.by = cause.by;
-      status.since = now.time_since_epoch().count();
-    }
-    status.state = state;
-  });
-  report_state(state, cause);
-}
-
-void Drainer::report_state(NodeState state, const Cause& cause) const {
-  const std::string word(to_string(state));
-  deps_.on_state(word);
-  deps_.log.info("node state changed",
-                 {{"state", word}, {"by", cause.by}, {"reason", cause.reason}});
-}
-
-coro::Task<> Drainer::enter(NodeState state, const Cause& cause) {
-  set_state(state, cause);
-  co_await deps_.placement.announce();
-}
-
-void Drainer::follow_rules() {
-  const auto rules = deps_.rules.cached();
-  const cluster::Cordon* const rule = deps_.rules.own().find(rules->cordons);
-  const bool had_rule = std::exchange(has_cordon_rule_, rule != nullptr);
-  const NodeState state = deps_.placement.states()->own().state;
-  const WallTime now = deps_.clock.wall();
-  deps_.placement.states()->change_own(
-      [&](cluster::MemberStatus& status) { deps_.rules.own().adopt(*rules, status, now); });
-  if (rule != nullptr && state == NodeState::active)
-    report_state(NodeState::cordoned, {rule->by, rule->reason});
-  else if (rule == nullptr && had_rule && state == NodeState::cordoned && check_no_drain())
-    set_state(NodeState::active, {});
-}
-
-coro::Task<OrProblem<void>> Drainer::set_cordoned(bool is_cordoned, const Cause& cause) {
-  if (const auto idle = check_no_drain(); !idle) co_return idle;
-  const cluster::SharedRules::Change change = [&](cluster::PlacementRules& rules) {
-    if (!is_cordoned) return deps_.rules.own().erase(rules.cordons);
-    if (deps_.rules.own().find(rules.cordons) != nullptr) return false;
-    rules.cordons[name()] = {cause.reason, cause.by};
-    return true;
-  };
-  const Result<bool> stored = co_await deps_.rules.apply(change);
-  // Ending the state after a drain does not need the store.
-  if (!stored && (is_cordoned || has_cordon_rule_)) co_return problem(stored.error());
-  if (!is_cordoned) {
-    // A drain may have begun meanwhile.
-    if (const auto idle = check_no_drain(); !idle) co_return idle;
-    set_state(NodeState::active, cause);
-  }
-  follow_rules();
-  co_await deps_.placement.announce();
-  co_return OrProblem<void>();
-}
-
-OrProblem<void> Drainer::cordon(const Cause& cause) {
-  return runner_.block_on(set_cordoned(true, cause));
-}
-
-OrProblem<void> Drainer::uncordon(const Cause& cause) {
-  return runner_.block_on(set_cordoned(false, cause));
-}
-
 // -- Plans
-
-bool Drainer::is_another_in_service() const {
-  const cluster::ClusterView view = deps_.view.get();
-  return std::ranges::any_of(view.peers(), cluster::is_in_service);
-}
 
 OrProblem<void> Drainer::check_survivors() const {
   const cluster::ClusterView view = deps_.view.get();
@@ -331,7 +244,7 @@ OrProblem<OperationPtr> Drainer::start(DrainRequest request) {
 
 OrProblem<OperationPtr> Drainer::begin(DrainRequest request) {
   const OperationRequest description{
-      request.moves_actors ? "node.drain" : "node.leave", name(), request.cause.by,
+      request.moves_actors ? "node.drain" : "node.leave", state_.name(), request.cause.by,
       request.cause.request_id,
       std::chrono::ceil<std::chrono::milliseconds>(request.limits.deadline)};
   const auto work = [this, request = std::move(request)](Operation& operation) {
@@ -394,19 +307,19 @@ void Drainer::log_end(const Operation& operation, const Status& ended, std::uint
 }
 
 coro::Task<Status> Drainer::run(Operation& operation, const DrainRequest& request) {
-  const bool is_shutdown = shutdown_began_.has_value();
+  const bool is_shutdown = is_shutting_down_;
   const bool requires_lossless = request.limits.requires_lossless;
   if (requires_lossless) {
     GOAKT_CO_TRY(const cluster::Plan planned, co_await forecast(request));
     GOAKT_CO_CHECK(planned.losses.check_lossless());
   }
   if (request.moves_actors) {
-    const NodeState before = deps_.placement.states()->own().state;
-    co_await enter(NodeState::draining, request.cause);
+    const NodeState before = state_.get();
+    co_await state_.enter(NodeState::draining, request.cause);
     // Of two members that begin at the same time, at least one now knows of the other.
     const OrProblem<void> enough = check_survivors();
     if (!enough && !request.is_forced) {
-      co_await enter(before, request.cause);
+      co_await state_.enter(before, request.cause);
       co_return fail(ErrorCode::cluster_quorum, enough.error().detail());
     }
   }
@@ -433,104 +346,42 @@ coro::Task<Status> Drainer::run(Operation& operation, const DrainRequest& reques
   if (!losses.empty())
     deps_.log.info("the drain could not keep everything", {{"losses", losses.describe()}});
   if (!is_committed) {
-    const NodeState after =
-        request.keeps_cordoned || has_cordon_rule_ ? NodeState::cordoned : NodeState::active;
-    co_await enter(after, request.cause);
+    const NodeState after = request.keeps_cordoned || state_.has_cordon_rule() ? NodeState::cordoned
+                                                                               : NodeState::active;
+    co_await state_.enter(after, request.cause);
   } else if (!leaves) {
-    co_await enter(NodeState::drained, request.cause);
+    co_await state_.enter(NodeState::drained, request.cause);
   } else {
-    co_await enter(NodeState::leaving, request.cause);
+    co_await state_.enter(NodeState::leaving, request.cause);
     has_decided_to_leave_ = true;
-    if (!shutdown_began_) GOAKT_CO_CHECK(call_on_leave(deps_));
+    if (!is_shutting_down_) GOAKT_CO_CHECK(call_on_leave(deps_));
   }
   co_return std::move(ended);
 }
 
-// -- The shutdown
+// -- The drain of a shutdown
 
-coro::Task<> Drainer::drain_for_shutdown(const Cause& cause) {
-  const config::Settings settings = deps_.settings();
-  const cluster::ClusterView view = deps_.view.get();
-  if (!settings.get(config::kShutdownDrain) || !deps_.system.is_running() || view.peers().empty())
-    co_return;
-  if (LocalActors(deps_.system).are_actors_paused() || !view.has_quorum() ||
-      !is_another_in_service()) {
-    if (deps_.system.num_actors() != 0)
-      deps_.log.warn("the node stops without a drain, because no member can take its actors now",
-                     {{"remaining", count_movable_actors()}});
-    co_return;
-  }
-  const cluster::MoveLimits limits{.grace = settings.get(config::kShutdownActorGrace),
-                                   .deadline = settings.get(config::kShutdownDrainTimeout)};
-  const bool has_succeeded = co_await run_forced_drain(cause, limits);
-  // If all other members stop too, there was no place for the actors.
-  is_drain_incomplete_ = !has_succeeded && is_another_in_service() && count_movable_actors() != 0;
+void Drainer::cancel() {
+  if (operation_) deps_.operations.cancel(*operation_);
 }
 
-coro::Task<bool> Drainer::run_forced_drain(const Cause& cause, const cluster::MoveLimits& limits) {
-  if (skipped_.stop_requested()) co_return false;
+coro::Task<> Drainer::begin_shutdown() {
+  is_shutting_down_ = true;
+  cancel();
+  if (operation_) co_await runner_.join(operation_);
+}
+
+coro::Task<bool> Drainer::drain_for_shutdown(const Cause& cause,
+                                             const cluster::MoveLimits& limits) {
+  GOAKT_ASSERT(is_shutting_down_);
   const auto started = begin({.cause = cause, .limits = limits, .leaves = true, .is_forced = true});
   if (!started) {
     deps_.log.warn("the node stops without a drain", {{"error", started.error().detail()}});
     co_return false;
   }
-  runner_.strand().after(limits.deadline, [this] { deps_.operations.cancel(*operation_); });
+  runner_.strand().after(limits.deadline, [this] { cancel(); });
   co_await runner_.join(operation_);
   co_return operation_->status().state == OperationState::succeeded;
-}
-
-coro::Task<> Drainer::shut_down() {
-  if (shutdown_began_) co_return;
-  shutdown_began_ = deps_.clock.now();
-  if (operation_) {
-    deps_.operations.cancel(*operation_);
-    co_await runner_.join(operation_);
-  }
-
-  const Cause cause{.by = "shutdown"};
-  const bool was_requested = has_decided_to_leave_;
-  const GrainAccess grains(deps_.system);
-  const bool had_grains = grains.count() != 0;
-  if (!was_requested) co_await drain_for_shutdown(cause);
-  // Other members send to the former grains of this node until it has forwarded a message of
-  // theirs.
-  const bool has_drained_grains = had_grains && grains.count() == 0;
-  co_await enter(NodeState::leaving, cause);
-
-  // Clients need time to finish their requests, and to fetch the result of the operation.
-  const Duration linger = deps_.settings().get(config::kShutdownLinger);
-  if (was_requested || has_drained_grains || deps_.placement.is_forwarding())
-    co_await coro::sleep_unless_stopped(skipped_.get_token(), linger);
-}
-
-coro::Task<> Drainer::finish_forwarding() {
-  Status quiet = co_await deps_.mover.close(cluster::kForwardingTimeout);
-  const TimePoint deadline =
-      time_after(*shutdown_began_, deps_.settings().get(config::kShutdownDrainTimeout));
-  const std::function<bool(std::uint64_t)> keep_waiting = [&](std::uint64_t) {
-    return deps_.system.is_running() && !skipped_.stop_requested() && deps_.clock.now() < deadline;
-  };
-  const std::uint64_t tells = co_await await_waiting_tells(deps_, keep_waiting);
-  if (tells != 0) {
-    deps_.log.warn("the node stops before all tells were delivered; they may be lost",
-                   {{"tells", tells}});
-    const cluster::ClusterView view = deps_.view.get();
-    if (!view.peers().empty()) is_drain_incomplete_ = true;
-  } else if (!quiet) {
-    quiet = co_await deps_.mover.close(2 * cluster::kForwardingQuietPeriod);
-    if (!quiet)
-      deps_.log.warn(
-          "this node still forwards messages to actors that have moved; some may be lost");
-  }
-  skipped_.request_stop();  // Nothing is left to skip.
-}
-
-bool Drainer::skip_drain() {
-  if (!skipped_.request_stop()) return false;
-  runner_.strand().dispatch([this] {
-    if (operation_) deps_.operations.cancel(*operation_);
-  });
-  return true;
 }
 
 }  // namespace goakt::operations

@@ -7,22 +7,14 @@
 #include "goakt/node/operations/dependencies.h"
 #include "goakt/node/operations/operation_runner.h"
 #include "goakt/node/operations/operations.h"
+#include "goakt/node/operations/own_state.h"
 
 #include <atomic>
 #include <cstddef>
-#include <optional>
-#include <stop_token>
 #include <string>
 #include <vector>
 
 namespace goakt::operations {
-
-// Records who has cordoned or drained a node, and for what reason.
-struct Cause {
-  std::string by = {};
-  std::string reason = {};
-  std::string request_id = {};
-};
 
 struct DrainRequest {
   Cause cause = {};
@@ -40,28 +32,18 @@ struct DrainRequest {
   bool keeps_cordoned = true;
 };
 
-// Cordons, uncordons and drains this node. These operations take the node through the following
-// states:
-//
-//   active <-> cordoned <-> draining -> drained -> leaving
-//
-// A call that changes the state blocks until the other members know the new state, for a second at
-// most. It fails with drain_in_progress during a drain, and with wrong_state once the node is
-// leaving. Thread-safe, except that the member functions that are coroutines must run on the strand
-// of the OperationRunner that is passed to the constructor.
+// Drains this node: moves its actors to other members, and deactivates its grains. At most one
+// drain runs at a time. Thread-safe, except for the functions that must run on the strand of the
+// OperationRunner that is passed to the constructor.
 class GOAKT_INTERNAL_API Drainer {
  public:
   // The arguments must outlive it, and the runner must be closed before it is destroyed.
-  Drainer(const Dependencies& deps, OperationRunner& runner);
+  Drainer(const Dependencies& deps, OperationRunner& runner, OwnState& state)
+      : deps_(deps), runner_(runner), state_(state) {}
 
+  // Fails with drain_in_progress during a drain, and with wrong_state once the node is leaving. So
+  // do plan() and start().
   [[nodiscard]] OrProblem<void> check_idle() const;
-  // Both succeed if there is nothing to change. A drained node counts as cordoned. Unlike the state
-  // after a drain, a cordon is a placement rule, and so survives restarts. Further errors: those of
-  // SharedRules::update.
-  [[nodiscard]] OrProblem<void> cordon(const Cause& cause);
-  [[nodiscard]] OrProblem<void> uncordon(const Cause& cause);
-  // Gives this node the weight and the cordon that the rules have for it. On the strand.
-  void follow_rules();
 
   // Checks the request, and returns what it would move. Further refusals: no_eligible_node,
   // kind_not_registered, and wrong_state for a pin.
@@ -73,63 +55,48 @@ class GOAKT_INTERNAL_API Drainer {
   // Returns true if such an operation has decided that the node stops.
   bool has_decided_to_leave() const { return has_decided_to_leave_; }
 
-  // Prepares the stop of the node as the settings shutdown.* say. Replaces a drain that is running.
-  coro::Task<> shut_down();
-  // The last step before the actors stop. Refuses further moves, and waits while messages arrive
-  // for actors that have moved, or tells depend on this node. The latter ends at
-  // shutdown.drain-timeout, which counts from the call of shut_down().
-  coro::Task<> finish_forwarding();
-  // Makes both return as soon as the moves in progress have ended and their messages have had a few
-  // seconds. Returns false if that changes nothing.
-  bool skip_drain();
+  // -- On the strand.
 
-  // Returns true if the drain of shut_down() has left actors that should have moved, although
-  // another member was in service. They are relocated without their state and messages. Also
-  // returns true if finish_forwarding() has left tells.
-  bool is_drain_incomplete() const { return is_drain_incomplete_; }
+  // The same as check_idle().
+  [[nodiscard]] OrProblem<void> check_no_drain() const;
+  // Returns the number of the actors of this node that a drain would move.
+  std::size_t count_movable_actors() const;
+  // Cancels the drain that is running, without waiting for it.
+  void cancel();
+  // Refuses further requests, and ends the drain that is running.
+  coro::Task<> begin_shutdown();
+  // Runs a forced drain, after begin_shutdown(). Returns true if it has succeeded before its
+  // deadline.
+  coro::Task<bool> drain_for_shutdown(const Cause& cause, const cluster::MoveLimits& limits);
 
  private:
-  std::string name() const;
   // Does not fail.
   coro::Task<Result<cluster::Plan>> forecast(const DrainRequest& request) const;
   OrProblem<void> check_survivors() const;
   OrProblem<void> check_grains(const cluster::PlacementRules& rules) const;
   // Returns the actors and, if the request names targets, the grains, which then move like actors.
   std::vector<cluster::PlacedActor> moving_by_name(const DrainRequest& request) const;
-  bool is_another_in_service() const;
   std::vector<cluster::PlacedActor> local_actors() const;
-  std::size_t count_movable_actors() const;
   // Adds what would be lost if the node stopped now.
   void add_losses_at_stop(cluster::LossReport& losses) const;
   cluster::MoveJob job_for(const DrainRequest& request) const;
   void log_end(const Operation& operation, const Status& ended, std::uint64_t tells) const;
 
   // -- On the strand.
-  OrProblem<void> check_no_drain() const;
-  void set_state(cluster::NodeState state, const Cause& cause);
-  void report_state(cluster::NodeState state, const Cause& cause) const;
-  // Sets the state, and announces it.
-  coro::Task<> enter(cluster::NodeState state, const Cause& cause);
-  coro::Task<OrProblem<void>> set_cordoned(bool is_cordoned, const Cause& cause);
   OrProblem<OperationPtr> begin(DrainRequest request);
   coro::Task<Status> run(Operation& operation, const DrainRequest& request);
   coro::Task<Status> drain(Operation& operation, const DrainRequest& request,
                            cluster::LossReport& losses);
-  coro::Task<> drain_for_shutdown(const Cause& cause);
-  // Returns true if the drain has succeeded before its deadline.
-  coro::Task<bool> run_forced_drain(const Cause& cause, const cluster::MoveLimits& limits);
 
   const Dependencies& deps_;
   OperationRunner& runner_;
-  std::atomic<bool> is_drain_incomplete_{false};
+  OwnState& state_;
   std::atomic<bool> has_decided_to_leave_{false};
-  std::stop_source skipped_;
 
   // The rest belongs to the strand.
-  bool has_cordon_rule_;
   // The last operation. Until it has finished, only its work changes the state.
   OperationPtr operation_;
-  std::optional<TimePoint> shutdown_began_;
+  bool is_shutting_down_ = false;
 };
 
 }  // namespace goakt::operations

@@ -17,10 +17,7 @@ constexpr std::chrono::seconds kMaintenanceInterval{1};
 }  // namespace
 
 Maintenance::Maintenance(Dependencies deps)
-    : deps_(std::move(deps)),
-      runner_(deps_),
-      drainer_(deps_, runner_),
-      rebalancer_(deps_, runner_) {
+    : deps_(std::move(deps)), runner_(deps_), rebalancer_(deps_, runner_) {
   runner_.block_on(open());
 }
 
@@ -31,7 +28,7 @@ Maintenance::~Maintenance() {
 coro::Task<> Maintenance::open() {
   // The first spawns already need both. After a failure, run() tries again.
   static_cast<void>(co_await rules().fetch());
-  drainer_.follow_rules();
+  cordons_.follow_rules();
   co_await placement().announce();
   runner_.strand().start(run());
   runner_.strand().start(schedules_.run());
@@ -41,7 +38,7 @@ coro::Task<> Maintenance::open() {
 coro::Task<> Maintenance::run() {
   for (;;) {
     co_await runner_.strand().sleep(kMaintenanceInterval);
-    drainer_.follow_rules();
+    cordons_.follow_rules();
     co_await rules().repair();
     runner_.strand().start(rules().refresh());
     co_await rebalancer_.tick();
@@ -49,7 +46,7 @@ coro::Task<> Maintenance::run() {
 }
 
 void Maintenance::follow_rules() {
-  runner_.strand().run([this] { drainer_.follow_rules(); });
+  runner_.strand().run([this] { cordons_.follow_rules(); });
   runner_.block_on(placement().announce());
 }
 
@@ -101,11 +98,11 @@ void Maintenance::shut_down() {
   runner_.strand().run([this] { runner_.cancel_moves(); });
   placement().abandon_delegated_moves();
   runner_.block_on(rebalancer_.stop());
-  runner_.block_on(drainer_.shut_down());
+  runner_.block_on(shutdown_.prepare());
 }
 
 void Maintenance::finish_forwarding() {
-  runner_.block_on(drainer_.finish_forwarding());
+  runner_.block_on(shutdown_.finish_forwarding());
   close();
 }
 

@@ -3,8 +3,10 @@
 #include "goakt/base/export.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/node/operations/cordons.h"
 #include "goakt/node/operations/dependencies.h"
 #include "goakt/node/operations/drainer.h"
+#include "goakt/node/operations/node_shutdown.h"
 #include "goakt/node/operations/operation_runner.h"
 #include "goakt/node/operations/rebalancer.h"
 #include "goakt/node/operations/stored_schedules.h"
@@ -15,7 +17,7 @@
 namespace goakt::operations {
 
 // The entry point for the operations with which operators take a member out of service and control
-// where actors run. It owns the Drainer and the Rebalancer, and starts moves of actors. It also
+// where actors run. It owns the classes that carry them out, and starts moves of actors. It also
 // keeps this node's copy of the placement rules current; these are the cluster-wide rules that
 // operators have set, such as cordons and node weights. Thread-safe.
 class GOAKT_INTERNAL_API Maintenance {
@@ -34,6 +36,10 @@ class GOAKT_INTERNAL_API Maintenance {
 
   Drainer& drainer() { return drainer_; }
 
+  Cordons& cordons() { return cordons_; }
+
+  NodeShutdown& shutdown() { return shutdown_; }
+
   Rebalancer& rebalancer() { return rebalancer_; }
 
   // Stores the weight of this node in the rules, and calls follow_rules(). Errors: those of
@@ -51,9 +57,9 @@ class GOAKT_INTERNAL_API Maintenance {
   // Returns null if there is no such operation. Blocks. Errors: those of the store.
   [[nodiscard]] OrProblem<OperationPtr> recover_moves(const std::string& id);
 
-  // The first step of a stop. Ends moves and the rebalance, and blocks for Drainer::shut_down().
+  // The first step of a stop. Ends moves and the rebalance, and blocks for NodeShutdown::prepare().
   void shut_down();
-  // The last step before the actors stop. Blocks for Drainer::finish_forwarding(), and closes.
+  // The last step before the actors stop. Blocks for NodeShutdown::finish_forwarding(), and closes.
   void finish_forwarding();
 
   // Ends all work at once. Call it before the executor stops.
@@ -67,7 +73,10 @@ class GOAKT_INTERNAL_API Maintenance {
   const Dependencies deps_;
   OperationRunner runner_;
   StoredSchedules schedules_{deps_, runner_.strand()};
-  Drainer drainer_;
+  OwnState state_{deps_};
+  Drainer drainer_{deps_, runner_, state_};
+  Cordons cordons_{deps_, runner_, state_, drainer_};
+  NodeShutdown shutdown_{deps_, runner_, state_, drainer_};
   Rebalancer rebalancer_;
 };
 

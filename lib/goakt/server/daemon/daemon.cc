@@ -102,9 +102,9 @@ struct Running {
 };
 
 // Returns null if the node cannot be drained.
-operations::Drainer* drainer_of(const node::Node& node) {
+operations::Maintenance* maintenance_of(const node::Node& node) {
   const operations::Registry* const registry = node.local().registry();
-  return registry != nullptr ? &registry->maintenance.drainer() : nullptr;
+  return registry != nullptr ? &registry->maintenance : nullptr;
 }
 
 bool ends_node(int signal) {
@@ -135,8 +135,9 @@ StopCause serve(const Running& running, admin::Service& admin) {
     interval = std::min(interval.value_or(QuorumLoss::kInterval), QuorumLoss::kInterval);
   for (;;) {
     if (running.node.health().has_failed()) return StopCause::failure;
-    operations::Drainer* const drainer = drainer_of(running.node);
-    if (drainer != nullptr && drainer->has_decided_to_leave()) return StopCause::leave;
+    operations::Maintenance* const maintenance = maintenance_of(running.node);
+    if (maintenance != nullptr && maintenance->drainer().has_decided_to_leave())
+      return StopCause::leave;
     if (quorum_loss && quorum_loss->update(running.node.local().view().has_quorum(),
                                            SystemClock::instance().now()))
       return StopCause::quorum_lost;
@@ -192,8 +193,8 @@ std::optional<Status> stop_node(const Running& running, StopRequest& request) {
     const int signal = running.signals.wait(kStopInterval);
     if (signal == SIGQUIT) running.log.write_stacks();
     if (ends_node(signal) && request.is_escalation(SystemClock::instance().now())) {
-      operations::Drainer* const drainer = drainer_of(running.node);
-      if (drainer != nullptr && drainer->skip_drain()) {
+      operations::Maintenance* const maintenance = maintenance_of(running.node);
+      if (maintenance != nullptr && maintenance->shutdown().skip_drain()) {
         request = StopRequest(SystemClock::instance().now());
         continue;
       }
@@ -426,8 +427,9 @@ int host_node(const CommandLine& line, const config::Settings& settings, Kinds k
     exit_uncleanly(kNotClean, running, "a reload hook has not returned");
   log.logger.info("goaktd stopped");
   if (cause == StopCause::quorum_lost) return kQuorumLost;
-  const operations::Drainer* const drainer = drainer_of(**node);
-  return drainer != nullptr && drainer->is_drain_incomplete() ? kNotDrained : kOk;
+  operations::Maintenance* const maintenance = maintenance_of(**node);
+  return maintenance != nullptr && maintenance->shutdown().is_drain_incomplete() ? kNotDrained
+                                                                                 : kOk;
 }
 
 int run_node(const CommandLine& line, const config::Settings& settings, Kinds kinds,

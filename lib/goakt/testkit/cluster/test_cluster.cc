@@ -177,7 +177,7 @@ std::vector<std::string> TestCluster::drain(std::size_t number, const TestDrainO
 
 void TestCluster::uncordon(std::size_t number, TestLine at) {
   node(number, at);
-  if (const auto done = impl_->process(number).maintenance().drainer().uncordon({}); !done)
+  if (const auto done = impl_->process(number).maintenance().cordons().uncordon({}); !done)
     fail(done.error().detail(), at);
 }
 

@@ -33,13 +33,12 @@ Prepared change_cordon(const OwnNode& own, const Request& request, Fields& field
   const operations::Cause cause = read_cause(request, fields);
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
-  operations::Drainer& drainer = maintenance.drainer();
-  if (const auto idle = drainer.check_idle(); !idle) return problem(idle.error());
+  if (const auto idle = maintenance.drainer().check_idle(); !idle) return problem(idle.error());
   const std::string verb = kCordons ? "cordon" : "uncordon";
   return PlannedChange{"node." + verb, own.node.name(), "would " + verb + " " + own.node.name(),
-                       [own, &drainer, cause]() -> HandlerResult {
+                       [own, &cordons = maintenance.cordons(), cause]() -> HandlerResult {
                          const auto done =
-                             kCordons ? drainer.cordon(cause) : drainer.uncordon(cause);
+                             kCordons ? cordons.cordon(cause) : cordons.uncordon(cause);
                          if (!done) return problem(done.error());
                          return own_node_response(own);
                        }};
