@@ -1,5 +1,6 @@
 #include "goakt/cluster/lease/lease_policy.h"
 
+#include "goakt/base/assert.h"
 #include "goakt/cluster/lease/table_sample.h"
 
 #include <algorithm>
@@ -35,6 +36,18 @@ bool can_follow(const storage::Epoch& later, const storage::Epoch& earlier) {
 LeasePolicy::LeasePolicy(storage::LeaseNode node, LeaseTimes times, ProcessKey predecessor,
                          std::uint64_t random_seed)
     : node_(std::move(node)), own_times_(times), predecessor_(predecessor), random_(random_seed) {}
+
+void LeasePolicy::assert_invariants() const {
+  // The node never falls behind the stored record, although the store may fall behind the node.
+  GOAKT_ASSERT(!stored_at_ || record_.epoch.number >= stored_.record.epoch.number);
+  // The resolver gets the facts of the record from which the changes are computed.
+  GOAKT_ASSERT(facts_.arbiter == record_.arbiter);
+  GOAKT_ASSERT(facts_.listed.contains(self_) == is_listed());
+  for (const ProcessKey process : facts_.deposed) GOAKT_ASSERT(!facts_.listed.contains(process));
+  // Nobody may conclude anything from a record that was not read, or not read lately.
+  GOAKT_ASSERT(stored_at_ || record_.members.empty());
+  GOAKT_ASSERT((stored_at_ && !error_) || facts_.current_until == TimePoint::min());
+}
 
 LeaseTimes LeasePolicy::times() const {
   return {std::max(own_times_.lease, record_.duration)};
@@ -176,6 +189,7 @@ bool LeasePolicy::is_transferring_to(const std::string& datacenter) const {
 }
 
 std::optional<storage::LeaseChange> LeasePolicy::next_change_of_standby() {
+  GOAKT_ASSERT(!is_rewound());
   storage::LeaseChange change = draft();
   // The server must remember that it is outdated, because the control plane may forget it. Only a
   // promotion ends that, even for the datacenter that has made the claim.
@@ -199,6 +213,7 @@ std::optional<storage::LeaseChange> LeasePolicy::next_change_of_standby() {
 void LeasePolicy::on_error(const Error& error) {
   error_ = error.message();
   facts_.current_until = TimePoint::min();
+  assert_invariants();
 }
 
 void LeasePolicy::on_response(const storage::LeaseRequest& request, TimePoint sent, TimePoint now,
@@ -230,6 +245,9 @@ void LeasePolicy::on_response(const storage::LeaseRequest& request, TimePoint se
   facts_.current_until =
       is_server_older_than(times().lease) ? sent + times().lease : TimePoint::min();
   extend_arbiter_term(request, sent);
+  // A term ends with the first record that no longer names and lists this node.
+  GOAKT_ASSERT(facts_.arbiter_until <= now_ || (record_.arbiter == self_ && is_listed()));
+  assert_invariants();
 }
 
 // Otherwise the store was rewound, and the node writes its own record again.
@@ -276,6 +294,7 @@ void LeasePolicy::delay_smaller_side(Duration delay) {
 // --- Requests ---
 
 storage::LeaseRequest LeasePolicy::next_request(TimePoint now, ClusterReport cluster) {
+  GOAKT_ASSERT(!has_left_);
   now_ = now;
   cluster_ = std::move(cluster);
   storage::LeaseRequest request{
@@ -285,6 +304,8 @@ storage::LeaseRequest LeasePolicy::next_request(TimePoint now, ClusterReport clu
                    cluster_.role != ClusterReport::Role::retired && !is_paused();
   if (request.renews && !request.change && is_calm())
     request.sample = sample_after(stored_, self_, responses_);
+  // A change that kept the stored epoch would let a competing change succeed as well.
+  GOAKT_ASSERT(!request.change || request.change->record.epoch != request.change->expected);
   return request;
 }
 
@@ -331,10 +352,14 @@ std::optional<storage::LeaseChange> LeasePolicy::next_change() {
 
 // The record keeps its epoch if it can, so that the node with the latest one has the last word.
 storage::LeaseChange LeasePolicy::restoration() {
+  GOAKT_ASSERT(is_rewound());
+  GOAKT_ASSERT(!stored_.record.is_tombstone());
   return record_.epoch.number > stored_.record.epoch.number ? draft() : seal(draft());
 }
 
 void LeasePolicy::enter(storage::LeaseChange& change) {
+  GOAKT_ASSERT(change.record.find(self_) == nullptr);
+  GOAKT_ASSERT(!is_foreign());
   if (cluster_.role < ClusterReport::Role::candidate || !cluster_.may_enter) return;
   storage::LeaseRecord& record = change.record;
   const auto is_active_peer = [&](const storage::LeaseMember& member) {
@@ -347,6 +372,8 @@ void LeasePolicy::enter(storage::LeaseChange& change) {
 }
 
 void LeasePolicy::take_store(storage::LeaseChange& change) {
+  // A process can seem to have expired only because the server is new, or has lost its renewals.
+  GOAKT_ASSERT(!is_rewound() && is_server_older_than(times().lease));
   storage::LeaseRecord& record = change.record;
   const auto has_expired = [&](const storage::LeaseMember& member) {
     return rely_on_expiry(change, member.process, times().lease);
@@ -359,6 +386,7 @@ void LeasePolicy::take_store(storage::LeaseChange& change) {
 
 // A hand-over names the new owner first. That one waits until all members have left or expired.
 void LeasePolicy::follow_transfer(storage::LeaseChange& change) const {
+  GOAKT_ASSERT(is_listed());
   const std::optional<StoreTransfer>& transfer = datacenters_.transfer;
   if (is_foreign()) {
     if (datacenters_.has_released) unlist(change.record, self_);
@@ -370,6 +398,7 @@ void LeasePolicy::follow_transfer(storage::LeaseChange& change) const {
 }
 
 void LeasePolicy::remove_others(storage::LeaseChange& change) const {
+  GOAKT_ASSERT(is_listed());
   // The network that has brought the database back may be about to bring the members back too.
   if (now_ < facts_.arbiter_until && returned_at_ <= now_ - times().head_start())
     for (const ProcessKey process : cluster_.silent) unlist(change.record, process);
@@ -384,6 +413,7 @@ void LeasePolicy::remove_others(storage::LeaseChange& change) const {
 // A restore may have undone the victory of processes that have lacked the database ever since. They
 // must lose their tickets before this node continues.
 void LeasePolicy::remove_absent(storage::LeaseChange& change) const {
+  GOAKT_ASSERT(change.record.arbiter == self_);
   for (const ProcessKey process : facts_.listed)
     if (process != self_ && !cluster_.active_peers.contains(process) &&
         rely_on_expiry(change, process, 2 * times().interval()))
@@ -432,6 +462,7 @@ bool LeasePolicy::rely_on_expiry(storage::LeaseChange& change, ProcessKey proces
 }
 
 storage::LeaseChange LeasePolicy::draft() const {
+  GOAKT_ASSERT(stored_at_.has_value());
   return {.expected = stored_.record.epoch, .record = record_, .server = stored_.server};
 }
 

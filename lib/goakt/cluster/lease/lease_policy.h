@@ -85,6 +85,9 @@ class LeasePolicy {
   // Returns true if the server has not been replaced or rewound for that long.
   bool is_server_older_than(Duration age) const { return new_server_at_ <= now_ - age; }
 
+  // These hold between two calls, whatever the store and the other members have sent.
+  void assert_invariants() const;
+
   bool should_adopt(const storage::LeaseView& view) const;
   void adopt(const storage::LeaseRecord& record);
   void extend_arbiter_term(const storage::LeaseRequest& request, TimePoint sent);

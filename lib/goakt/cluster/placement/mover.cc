@@ -1,5 +1,6 @@
 #include "goakt/cluster/placement/mover.h"
 
+#include "goakt/base/assert.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/cluster/go/go_records.h"
@@ -82,7 +83,16 @@ struct Mover::Batch {
       if (bytes > max_bytes && !taken.empty()) break;
       taken.push_back(std::move(waiting.front()));
     }
+    GOAKT_ASSERT(!taken.empty());
     return taken;
+  }
+
+  // An actor without an outcome is in at most one phase, and waits for a request only as part of
+  // its transfer. await_outcomes() relies on these counts.
+  void assert_counts() const {
+    GOAKT_ASSERT(undecided <= outcomes.size());
+    GOAKT_ASSERT(stopping.size() + transferring <= undecided);
+    GOAKT_ASSERT(waiting.size() <= transferring);
   }
 
   const NodeAddress& node() const { return target->address(); }
@@ -172,6 +182,7 @@ coro::Task<> Mover::await_outcomes(Batch& batch) {
       time_after(strand_->now() + kMoveQuestionTimeout, batch.options.grace);
   while (batch.transferring != 0 || (!batch.stopping.empty() && strand_->now() < stop_deadline)) {
     co_await batch.all_decided.wait_for(kMoveCancelInterval);
+    batch.assert_counts();
     if (!batch.stopping.empty() && batch.options.is_cancelled())
       for (MovableActor* const actor : batch.stopping) actor->cancel_stop();
   }
@@ -180,11 +191,16 @@ coro::Task<> Mover::await_outcomes(Batch& batch) {
 
 coro::Task<> Mover::record_outcome(BatchPtr batch, std::string name,
                                    std::optional<MoveResult>& outcome) {
+  GOAKT_ASSERT(!outcome.has_value());
   outcome = co_await move_actor(batch, name);
   if (--batch->undecided == 0) batch->all_decided.set();
+  batch->assert_counts();
 }
 
 coro::Task<> Mover::send_waiting(BatchPtr batch) {
+  GOAKT_ASSERT(!batch->is_sending);
+  // A GoAkt (Go) node does not know this request.
+  GOAKT_ASSERT(batch->target->abilities.moves_actors);
   batch->is_sending = true;
   while (!batch->waiting.empty()) {
     // Those that have stopped do not wait long for slower ones.
@@ -297,11 +313,15 @@ coro::Task<Result<Mover::Stopped>> Mover::stop(Batch& batch, const std::string& 
     return fail(ErrorCode::invalid_argument,
                 "the move would lose " + describe_losses(stopped->tree.losses));
   };
+  // No actor is stopped for a move that is known to fail.
+  GOAKT_ASSERT(batch.kinds_queried.has_value() && !batch.obstacles.contains(name));
   batch.stopping.push_back(&actor);
+  batch.assert_counts();
   auto stopping = strand_->call<MovableActor::Snapshot>(
       std::bind_front(&MovableActor::stop, &actor, batch.options.grace, review));
   auto snapshot = co_await stopping;
-  std::erase(batch.stopping, &actor);
+  const std::size_t erased = std::erase(batch.stopping, &actor);
+  GOAKT_ASSERT(erased == 1);
   if (batch.stopping.empty()) batch.all_stopped.set();
   if (!snapshot) co_return unexpected(std::move(snapshot).error());
   stopped->snapshot = *std::move(snapshot);
@@ -311,6 +331,9 @@ coro::Task<Result<Mover::Stopped>> Mover::stop(Batch& batch, const std::string& 
 coro::Task<Result<std::vector<Loss>>> Mover::transfer(BatchPtr batch, const MovingName& moving,
                                                       Stopped& stopped) {
   const std::string name(moving.record.address.name());
+  GOAKT_ASSERT(batch->transferring != 0);
+  // The snapshot and the descendants are moved into the request, so there is only one attempt.
+  GOAKT_ASSERT(!stopped.has_sent_descendants);
   std::vector<Loss> losses = stopped.tree.losses;
   if (!batch->target->abilities.moves_actors) {
     auto start = start_on_go_node(
@@ -372,6 +395,7 @@ coro::Task<> Mover::check_foreign_names(Batch& batch, const std::vector<std::str
 
 coro::Task<MoveResult> Mover::emigrate(BatchPtr batch, std::string name, MovableActor& actor,
                                        Stopped& stopped) {
+  GOAKT_ASSERT(batch->foreign.has_value());
   auto moving = registry().run(&Claims::find_movable, name);
   if (!moving) co_return stopped.resume(actor, std::move(moving).error());
 

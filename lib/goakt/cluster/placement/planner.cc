@@ -1,8 +1,10 @@
 #include "goakt/cluster/placement/planner.h"
 
+#include "goakt/base/assert.h"
 #include "goakt/cluster/placement/internal/balance.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <utility>
 
 namespace goakt::cluster {
@@ -11,7 +13,10 @@ namespace {
 
 // Plans a step to the chosen host, whose load then counts for the next choice.
 PlannedMove assign(const PlacedActor& actor, NodeChoice choice, std::vector<Host>& hosts) {
+  GOAKT_ASSERT(std::ranges::count(choice.eligible, choice.best) == 1);
   Host& target = hosts[choice.best];
+  GOAKT_ASSERT(target.responds);
+  GOAKT_ASSERT(actor.node.empty() || target.id != actor.node);
   ++target.actors;
   return {.name = actor.name,
           .from = actor.node,
@@ -26,11 +31,13 @@ PlannedMove leave_in_place(const PlacedActor& actor, StayReason stay, std::strin
 }
 
 StayReason stay_reason_of(const NodeChoice& refusal) {
+  GOAKT_ASSERT(refusal.eligible.empty());
   return refusal.lacks_target ? StayReason::no_target : StayReason::no_suitable_target;
 }
 
 void plan_start(const PlacedActor& actor, const PlacementRules& rules, std::vector<Host>& hosts,
                 Plan& plan) {
+  GOAKT_ASSERT(actor.node.empty());
   NodeChoice choice = choose_node(actor, hosts, rules, {UseExcluded::if_others_fail});
   if (!choice.eligible.empty())
     return plan.starts.push_back(assign(actor, std::move(choice), hosts));
@@ -55,6 +62,7 @@ void plan_deactivations(const Vacate& wish, const PlacementRules& rules, const I
 
 void plan_move(const PlacedActor& actor, const Vacate& wish, const PlacementRules& rules,
                std::vector<Host>& hosts, Plan& plan) {
+  GOAKT_ASSERT(!actor.node.empty());
   ChoiceOptions how{.is_live_move = true, .moves_pinned = wish.moves_pinned};
   if (wish.may_break_rules)
     how.use_excluded = wish.to.empty() ? UseExcluded::if_no_other : UseExcluded::like_any_other;
@@ -73,6 +81,7 @@ void plan_move(const PlacedActor& actor, const Vacate& wish, const PlacementRule
     list.push_back(leave_in_place(actor, stay_reason_of(choice), choice.reason, choice.problem));
   } else {
     plan.moves.push_back(assign(actor, std::move(choice), hosts));
+    GOAKT_ASSERT(wish.to.empty() || std::ranges::count(wish.to, plan.moves.back().to) != 0);
   }
 }
 
@@ -96,6 +105,10 @@ void plan_emigration(const PlacedActor& actor, const Vacate& wish, bool is_name_
     plan_move(actor, wish, kNoRules, hosts, plan);
 }
 
+std::size_t count_planned_actors(const Plan& plan) {
+  return plan.starts.size() + plan.moves.size() + plan.blocked.size() + plan.staying.size();
+}
+
 void plan_vacating(const Vacate& wish, const PlacementRules& rules, const Inventory& inventory,
                    std::vector<Host> hosts, Plan& plan) {
   // The others stay in the list, because a pin may name one of them.
@@ -105,12 +118,25 @@ void plan_vacating(const Vacate& wish, const PlacementRules& rules, const Invent
       host.responds = false;
   plan_deactivations(wish, rules, inventory, hosts, plan);
   for (const PlacedActor& actor : inventory.actors) {
-    if (actor.node.empty()) continue;
+    if (actor.node.empty() || (wish.successor.empty() && actor.node != wish.member)) continue;
+    const std::size_t before = count_planned_actors(plan);
     if (!wish.successor.empty())
       plan_emigration(actor, wish, inventory.taken.contains(actor.name), hosts, plan);
-    else if (actor.node == wish.member)
+    else
       plan_move(actor, wish, rules, hosts, plan);
+    // An actor that the plan omitted would stop with its node, and nobody would be told.
+    GOAKT_ASSERT(count_planned_actors(plan) == before + 1);
   }
+}
+
+// Each actor either has a step, or a reason to stay and no target.
+void assert_well_formed(const Plan& plan) {
+  for (const PlannedMove& start : plan.starts)
+    GOAKT_ASSERT(start.from.empty() && start.stay == StayReason::none);
+  for (const PlannedMove& move : plan.moves) GOAKT_ASSERT(move.stay == StayReason::none);
+  for (const auto* list : {&plan.blocked, &plan.staying})
+    for (const PlannedMove& actor : *list)
+      GOAKT_ASSERT(actor.to.empty() && actor.stay != StayReason::none);
 }
 
 }  // namespace
@@ -129,6 +155,7 @@ Plan plan(const Wishes& wishes, const PlacementRules& rules, const Inventory& in
     balance_grains(*wishes.balance, rules, hosts, result);
   }
   if (wishes.shed) shed_work(*wishes.shed, rules, inventory, hosts, result);
+  assert_well_formed(result);
   return result;
 }
 

@@ -1,5 +1,6 @@
 #include "goakt/cluster/members/split_brain/split_brain_resolver.h"
 
+#include "goakt/base/assert.h"
 #include "goakt/base/hash.h"
 
 #include <algorithm>
@@ -20,6 +21,22 @@ std::unique_ptr<Arbitration> choose_arbitration(const ResolverNode& node, coro::
     return std::make_unique<Arbitration>(node);
   return lease_store ? make_etcd_arbitration(node, strand, std::move(lease_store))
                      : make_database_arbitration(node);
+}
+
+// The diagram in the header, and the leave, which ends each of its states.
+bool is_resolver_transition(ResolverState from, ResolverState to) {
+  using enum ResolverState;
+  switch (from) {
+    case joining:
+    case down:
+      return to == active || to == left;
+    case active:
+      return to == paused || to == down || to == left;
+    case paused:
+      return to == active || to == down || to == left;
+    default:
+      return false;
+  }
 }
 
 }  // namespace
@@ -57,6 +74,7 @@ void SplitBrainResolver::on_verdict(OnVerdict observer) {
 
 void SplitBrainResolver::open(MemberProcess self, Transport transport) {
   const auto inside = strand_->enter();
+  GOAKT_ASSERT(!node_.is_open);
   detector_.open(std::move(transport));
   node_.voters = VoterTable(std::move(self));
   node_.is_open = true;
@@ -65,6 +83,7 @@ void SplitBrainResolver::open(MemberProcess self, Transport transport) {
 
 void SplitBrainResolver::start(ControlledActors actors) {
   const auto inside = strand_->enter();
+  GOAKT_ASSERT(!has_started_);
   actors_ = std::move(actors);
   has_started_ = true;
   if (begin_input()) decide();
@@ -100,6 +119,7 @@ void SplitBrainResolver::tick() {
 
 void SplitBrainResolver::on_tick_needed(std::function<void(Duration)> request) {
   const auto inside = strand_->enter();
+  GOAKT_ASSERT(!request_tick_);
   request_tick_ = std::move(request);
   if (begin_input()) request_tick();
 }
@@ -221,6 +241,9 @@ bool SplitBrainResolver::begin_input() {
   node_.now = clock_.now();
   if (!node_.is_open || node_.state == ResolverState::off || node_.state == ResolverState::left)
     return false;
+  // Other members may take over names only on the word of a node that is active.
+  GOAKT_ASSERT(!node_.is_settled || node_.is_active());
+  GOAKT_ASSERT(has_started_ || node_.state == ResolverState::joining);
   node_.has_lease = node_.now < arbitration_->end_of_lease();
   // This precedes the input, because a response must not hide that the previous ones have expired.
   if (node_.is_active() && !node_.has_support()) set_state(ResolverState::paused);
@@ -228,6 +251,7 @@ bool SplitBrainResolver::begin_input() {
 }
 
 void SplitBrainResolver::decide() {
+  GOAKT_ASSERT(node_.is_open);
   if (has_actors(node_.state) && arbitration_->is_excluded()) give_way();
   fence_absent_members();
   if (!node_.is_active()) try_to_activate();
@@ -296,6 +320,7 @@ void SplitBrainResolver::fence_absent_members() {
 }
 
 void SplitBrainResolver::try_to_activate() {
+  GOAKT_ASSERT(!node_.is_active());
   if (!has_started_ || node_.is_merging()) return;
   if (node_.state == ResolverState::paused) {
     if (!node_.is_whole() && !arbitration_->is_with_arbiter()) return;
@@ -313,10 +338,15 @@ void SplitBrainResolver::try_to_activate() {
 void SplitBrainResolver::give_way() {
   node_.expect_merge();
   if (node_.state != ResolverState::joining) set_state(ResolverState::down);
+  GOAKT_ASSERT(!has_actors(node_.state));
 }
 
 void SplitBrainResolver::set_state(ResolverState state) {
-  if (node_.state.exchange(state) == state) return;
+  const ResolverState before = node_.state.exchange(state);
+  if (before == state) return;
+  GOAKT_ASSERT(is_resolver_transition(before, state));
+  // While the map merges, it may lack the names of the actors that other members run.
+  GOAKT_ASSERT(state != ResolverState::active || (has_started_ && !node_.is_merging()));
   state_since_ = node_.now;
   node_.is_settled = false;
   detector_.request_round();
