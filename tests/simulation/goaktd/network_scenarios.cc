@@ -32,6 +32,29 @@ void broken_link(Deployment& cluster) {
   within(60s, "the cluster is healthy", [&] { return cluster.unhealthy(all); });
 }
 
+// The check must name the cause, whether or not the other members continue to serve.
+void check_names_faults(Deployment& cluster) {
+  const Nodes& all = cluster.nodes();
+  Node& observer = *all[0];
+  Node& one = *all[1];
+  Node& other = *all[2];
+  const auto await_finding = [&](const std::string& check, const Nodes& suspects) {
+    within(30s, "the check reports " + check, [&]() -> std::string {
+      const std::string findings = observer.findings();
+      for (const Node* const node : suspects)
+        if (findings.find(check + ": " + node->name()) != std::string::npos) return "";
+      return "it reports: " + findings;
+    });
+  };
+  note("the link between " + one.name() + " and " + other.name() + " drops all packets");
+  os::Network::instance().cut(one.host(), other.host());
+  await_finding("port", {&one, &other});
+  os::Network::instance().heal();
+  within(60s, "the cluster is healthy", [&] { return cluster.unhealthy(all); });
+  other.power_off();
+  await_finding("failed", {&other});
+}
+
 void lone_survivor(Deployment& cluster) {
   Nodes lost = cluster.nodes();
   Node* const survivor = lost[os::random().below(lost.size())];
@@ -141,6 +164,7 @@ void first_calls_while_partitions_move(Deployment& cluster) {
 std::vector<Scenario> network_scenarios() {
   return {{"broken-link", {}, broken_link},
           {"broken-link-of-five", {.nodes = 5}, broken_link},
+          {"check-names-faults", {}, check_names_faults},
           {"lone-survivor", {.nodes = 5}, lone_survivor},
           // Members of this size read only samples of the table of nodes until something fails.
           {"lone-survivor-of-nine", {.nodes = 9}, lone_survivor},

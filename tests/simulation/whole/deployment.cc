@@ -1,6 +1,7 @@
 #include "tests/simulation/whole/deployment.h"
 
 #include "goakt/base/async/strand.h"
+#include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/node/cluster_services.h"
@@ -112,20 +113,27 @@ void Deployment::set_rules() {
 std::string Deployment::check() {
   if (serving().empty()) return "responds";
   for (Machine node = 0; node < cluster.size(); ++node) {
-    std::string finding = check_links(node);
-    if (finding.empty() && cluster.is_up(node)) finding = check_workload(process(node));
+    if (!cluster.is_up(node) || process(node).is_frozen()) continue;
+    std::string finding = check_members(node);
+    if (finding.empty()) finding = check_workload(process(node));
     if (!finding.empty()) return finding;
   }
   return {};
 }
 
-// Stands for the checks that use gossip and sockets. A retired node that is down is no finding, as
-// after `goaktctl node forget`.
-std::string Deployment::check_links(Machine node) {
-  if (!cluster.is_up(node)) return retired.contains(node) ? "" : "failed";
-  for (Machine other = 0; other < cluster.size(); ++other)
-    if (cluster.is_up(other) && !world.are_connected(node, other)) return "port";
-  return world.are_connected(node, goakt::testkit::kRegistryServer) ? "" : "store";
+// Stands for the checks that use gossip and sockets, which the scenario check-names-faults of
+// ../goaktd runs. It uses only what the node has noticed itself, so a fault that no node notices
+// excuses nothing. A retired node that is down is no finding, as after `goaktctl node forget`.
+std::string Deployment::check_members(Machine node) {
+  const goakt::cluster::ClusterView view = process(node).services().view()->get();
+  for (const goakt::cluster::Member& member : view.members()) {
+    const auto is_forgotten = [&](Machine other) {
+      return !cluster.is_up(other) && member.address().text() == goakt::testkit::address_of(other);
+    };
+    if (member.has_failed() && std::ranges::none_of(retired, is_forgotten)) return "failed";
+    if (member.standing == goakt::cluster::Standing::no_session) return "paused";
+  }
+  return process(node).is_paused() ? "store" : "";
 }
 
 }  // namespace sim::features

@@ -61,7 +61,7 @@ class Deployment {
   std::optional<Machine> operated;
 
  private:
-  std::string check_links(Machine node);
+  std::string check_members(Machine node);
 
   std::vector<const Process*> probed_;
 };

@@ -54,7 +54,7 @@ TEST_CASE("an ask with a callback ends exactly once, also if the system stops") 
   CHECK(ask("doubler", Double{2}) == "4");
   CHECK(ask(GrainId("doubler", "a"), Double{3}) == "6");
   CHECK(ask("ghost", Double{1}).find("not found") != std::string::npos);
-  CHECK(ask(Pid(), Double{1}) != "");
+  CHECK(ask(Pid(), Double{1}) == error_text(ErrorCode::undefined_actor));
   CHECK(ask(actor, Double{1}, 0s) == error_text(ErrorCode::invalid_timeout));
 
   system->ask_async(actor, Double{1}, 1s, [](Result<Message>) { throw std::runtime_error("no"); });

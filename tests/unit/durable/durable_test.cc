@@ -2,6 +2,7 @@
 
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/held_message.h"
+#include "goakt/base/async/poll_loop.h"
 #include "goakt/durable/storage/pool.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
@@ -724,6 +725,7 @@ TEST_CASE("a crash in the test kit loses no acknowledged change") {
 
 TEST_CASE("durable messages take effect once while threads restart the actors") {
   constexpr int kMessages = 300;
+  constexpr int kRounds = 10;
   const auto engine = storage::open_memory();
   const auto system = *ActorSystem::create("test", {.workers = 2, .state = {.engine = engine}});
   REQUIRE(system->start());
@@ -743,10 +745,18 @@ TEST_CASE("durable messages take effect once while threads restart the actors") 
     });
     const Script send =
         script([](Journal& self, ReceiveContext&) { self.send<Journal>("b", text_of("x")); });
-    for (int i = 0; i < kMessages; ++i) CHECK(sender.ask(send, 1min));
+    for (int round = 0; round < kRounds; ++round) {
+      const auto of_sender = sender.restart_count();
+      const auto of_receiver = receiver.restart_count();
+      for (int i = 0; i < kMessages / kRounds; ++i) CHECK(sender.ask(send, 1min));
+      goakt::PollLoop poll(1ms, 1min);
+      while (sender.restart_count() <= of_sender || receiver.restart_count() <= of_receiver)
+        REQUIRE_MESSAGE(poll.pause(), "an actor was not restarted during this round");
+    }
   }
   const auto connection = engine->connect();
-  while (!connection->list_messages({})->empty()) std::this_thread::yield();
+  for (goakt::PollLoop poll(1ms, 1min); !connection->list_messages({})->empty();)
+    REQUIRE_MESSAGE(poll.pause(), "a message was not delivered");
   CHECK(receiver.ask(Read{}, 1min)->text.size() == kMessages);
 }
 
