@@ -205,8 +205,7 @@ class Durable : public internal::DurableActor {
 
   // Returns the state for writing, and marks it to be saved. Do not keep the reference beyond the
   // handler: a later handler that writes through it without calling change() fails with
-  // invalid_argument. If the state exceeds 4 KiB, such a write may be detected late, and be lost in
-  // a crash.
+  // invalid_argument, and its write is undone.
   State& change() {
     mark_changed();
     return state_;

@@ -1,6 +1,4 @@
-#include "goakt/base/log.h"
 #include "goakt/durable/durable.h"
-#include "goakt/durable/transactions/accepted_state.h"
 #include "goakt/testkit/testkit.h"
 
 #include <doctest/doctest.h>
@@ -8,7 +6,6 @@
 
 #include <chrono>
 #include <cstddef>
-#include <memory>
 #include <string>
 #include <string_view>
 
@@ -19,7 +16,7 @@ using namespace goakt;
 using google::protobuf::Struct;
 using google::protobuf::Value;
 
-constexpr std::size_t kBudget = internal::AcceptedState::kAuditedBytes;
+constexpr std::size_t kLarge = 100'000;
 
 struct Fill {
   std::size_t padding = 0;
@@ -79,14 +76,6 @@ bool is_stray_change(const Error& error) {
          error.message().find("kept from an earlier change()") != std::string::npos;
 }
 
-struct Errors final : LogSink {
-  void write(const LogRecord& record) noexcept override {
-    if (record.level == LogLevel::error) text += record.message;
-  }
-
-  std::string text;
-};
-
 struct Fixture {
   Fixture() {
     kit.register_grain<Keeper>();
@@ -95,14 +84,13 @@ struct Fixture {
 
   double number() { return kit.ask(keeper, Get()).number_value(); }
 
-  const std::shared_ptr<Errors> errors = std::make_shared<Errors>();
-  TestKit kit{1, {.logger = Logger(errors)}};
+  TestKit kit{1};
   const GrainOf<Keeper> keeper{"a"};
 };
 
 TEST_CASE_FIXTURE(Fixture, "a write through a kept reference fails its handler, and is undone") {
   TestProbe witness = kit.probe();
-  for (const std::size_t padding : {std::size_t{0}, 100 * kBudget}) {
+  for (const std::size_t padding : {std::size_t{0}, 4 * kLarge}) {
     for (const Message& write :
          {Message::of(Zero()), Message::of(ZeroLater()), Message::of(ZeroLater{witness.pid()})}) {
       kit.ask(keeper, Fill{padding});
@@ -115,31 +103,18 @@ TEST_CASE_FIXTURE(Fixture, "a write through a kept reference fails its handler, 
   witness.expect_none();
 }
 
-TEST_CASE_FIXTURE(Fixture, "a small state is compared after every message") {
-  kit.ask(keeper, Fill());
-  for (int i = 0; i < 3; ++i) CHECK(number() == 1);
-  CHECK(is_stray_change(kit.ask_error(keeper, Get{.writes = true})));
-}
-
-TEST_CASE_FIXTURE(Fixture, "a write to a large state that is found late is logged and stored") {
-  kit.ask(keeper, Fill{4 * kBudget});
-  CHECK(number() == 1);
-  kit.ask(keeper, Get{.writes = true});
-  SUBCASE("by a read") {
-    for (int i = 0; i < 3; ++i) CHECK(number() == 0);
-    CHECK(errors->text == "");
-    CHECK(number() == 0);
-    kit.crash(keeper);
-    CHECK(number() == 0);
+TEST_CASE_FIXTURE(Fixture, "a write through a kept reference is never acknowledged after reads") {
+  for (const std::size_t padding : {std::size_t{0}, kLarge}) {
+    for (int reads = 0; reads < 4; ++reads) {
+      kit.ask(keeper, Fill{padding});
+      for (int i = 0; i < reads; ++i) CHECK(number() == 1);
+      CHECK(is_stray_change(kit.ask_error(keeper, Get{.writes = true})));
+      CHECK(number() == 1);
+      kit.crash(keeper);
+      CHECK(number() == 1);
+      kit.advance(10s);  // The supervisor limits the rate of restarts.
+    }
   }
-  SUBCASE("by the next change") {
-    kit.ask(keeper, Fill());
-  }
-  SUBCASE("by the deactivation") {
-    kit.deactivate(keeper);
-    CHECK(number() == 0);
-  }
-  CHECK(errors->text == "a durable grain has modified its state without calling change()");
 }
 
 TEST_CASE_FIXTURE(Fixture, "a rollback that reorders a map is not taken for a change") {

@@ -3,11 +3,8 @@
 #include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/base/grain_id.h"
 #include "goakt/base/handler_error.h"
 #include "goakt/durable/query/index_set.h"
-
-#include <algorithm>
 
 namespace goakt::internal {
 
@@ -71,43 +68,10 @@ void AcceptedState::roll_back() {
 
 // -- The audit
 
-void AcceptedState::on_change() {
-  log_missed_change();  // From here on it would pass for a write of this handler.
-  has_changed_ = true;
-  skipped_ = 0;
-  audited_.clear();
-}
-
-Status AcceptedState::audit(const MessageType* message, Write& write) {
-  if (!has_changed_) return {};
-  const bool is_due = is_audit_due(message);
-  if (is_due && has_stray_change()) {
-    write = Write::changed;
-    if (skipped_ == 0) return unexpected(stray_change());
-    on_change();
-    return {};
-  }
-  skipped_ = is_due ? 0 : skipped_ + 1;
-  if (std::ranges::count(audited_, message) == 0) audited_.push_back(message);
-  return {};
-}
-
-Status AcceptedState::audit_before_wait(const MessageType* message, Write& write) const {
-  if (!has_changed_ || skipped_ != 0 || !is_audit_due(message) || !has_stray_change()) return {};
+Status AcceptedState::audit(Write& write) const {
+  if (write != Write::none || !has_lent_reference_ || !has_stray_change()) return {};
   write = Write::changed;
   return unexpected(stray_change());
-}
-
-bool AcceptedState::audit_at_stop() {
-  const bool has_missed = log_missed_change();
-  has_changed_ = false;
-  skipped_ = 0;
-  audited_.clear();
-  return has_missed;
-}
-
-bool AcceptedState::is_audit_due(const MessageType* message) const {
-  return size() <= (skipped_ + 1) * kAuditedBytes || std::ranges::count(audited_, message) == 0;
 }
 
 // Requires that the live object has encoded the accepted state, which holds after a commit of the
@@ -115,15 +79,6 @@ bool AcceptedState::is_audit_due(const MessageType* message) const {
 bool AcceptedState::has_stray_change() const {
   thread_local std::string bytes;  // Spares each read an allocation.
   return !type().codec->serialize(live_, bytes) || bytes != encoded_;
-}
-
-// Returns true if a handler that was not audited may have made a stray change, and there is one.
-bool AcceptedState::log_missed_change() const {
-  if (skipped_ == 0 || !has_stray_change()) return false;
-  grain_.system->options.logger.log(
-      LogLevel::error, "a durable grain has modified its state without calling change()",
-      stray_change(), {{"actor", grain_id_of(grain_).text()}});
-  return true;
 }
 
 }  // namespace goakt::internal

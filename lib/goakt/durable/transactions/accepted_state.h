@@ -9,7 +9,6 @@
 #include <cstdint>
 #include <functional>
 #include <string>
-#include <vector>
 
 namespace goakt::internal {
 
@@ -19,14 +18,11 @@ namespace goakt::internal {
 // Such a change occurs if the application wrongly keeps the mutable reference that
 // Durable::change() returns, and writes through it in a later handler.
 //
-// An audit must compare the whole state, so a large state is audited less often. Only the thread
-// that is running the grain may use this object.
+// Nothing but a comparison of the whole state can find such a write, so every handler that does not
+// call change() pays for one, once the object has handed out a reference. Only the thread that is
+// running the grain may use this object.
 class AcceptedState {
  public:
-  // A state up to this size is compared after each message. For a larger one, this is the average
-  // number of bytes that a message pays for, apart from the first of each type after a change.
-  static constexpr std::size_t kAuditedBytes = 4'096;
-
   // What a handler has done to the live state.
   enum class Write : std::uint8_t { none, changed, erased };
 
@@ -47,28 +43,23 @@ class AcceptedState {
   // -- The audit
 
   // A handler has got the state for writing.
-  void on_change();
-  // A handler ends without that. A stray change becomes its `write`, and is an error if the handler
-  // is certainly its author. Otherwise it may have been acknowledged, and must be stored.
-  Status audit(const MessageType* message, Write& write);
-  // Likewise for a handler that is going to wait, but only if it would certainly be the author.
-  Status audit_before_wait(const MessageType* message, Write& write) const;
-  // The object of the grain stops. Returns true if it has a stray change that must be stored.
-  bool audit_at_stop();
+  void on_change() { has_lent_reference_ = true; }
+
+  // Call it before the output of a handler leaves. If the handler has changed the state although
+  // its `write` is none, this corrects `write`, and fails with invalid_argument.
+  Status audit(Write& write) const;
+
+  // The object of the grain stops, and its references end with it.
+  void on_stop() { has_lent_reference_ = false; }
 
  private:
   const MessageType& type() const;
-  bool is_audit_due(const MessageType* message) const;
   bool has_stray_change() const;
-  // Returns true, and logs it, if the state has changed without change().
-  bool log_missed_change() const;
 
   const Cell& grain_;
   void* live_ = nullptr;
   std::string encoded_;
-  bool has_changed_ = false;   // No reference can exist before the first call of change().
-  std::uint32_t skipped_ = 0;  // handlers that have ended since the last comparison
-  std::vector<const MessageType*> audited_;  // the types of messages since the last change
+  bool has_lent_reference_ = false;
 };
 
 }  // namespace goakt::internal

@@ -128,10 +128,7 @@ bool Durability::drain() {
     deferred_->roll_back();
     deferred_->dismiss_waiters();
   }
-  if (state_.audit_at_stop()) {
-    Handling last{.write = Write::changed};
-    if (auto changes = commit(last)) end_step(std::move(*changes));
-  }
+  state_.on_stop();
   if (activation_ && due_.activities())
     due_.activities()->suspend(extension_of(cell_).stop_mode == StopMode::restart);
   if (!activation_ || activation_->unconfirmed() == 0) return true;
@@ -372,8 +369,7 @@ void Durability::before_wait() {
                 "a durable grain must not co_await after a change; wait first and then call "
                 "change(), or use an activity");
   if (gate_.has_staged())
-    if (Status audited = state_.audit_before_wait(this_thread.handling, handling_->write); !audited)
-      throw std::move(audited).error();
+    if (Status audited = state_.audit(handling_->write); !audited) throw std::move(audited).error();
   storage::Transaction changes;
   if (const Result<Message>* reply = gate_.staged_reply(handling_->origin)) {
     handling_->has_replied = true;
@@ -425,9 +421,8 @@ bool Durability::end_message(ReceiveContext& ctx) {
   Message message(std::exchange(Access::envelope(ctx), nullptr));
   std::unique_ptr<Error> failure = std::move(Access::error(ctx));
   std::unique_ptr<Error> rejection = std::move(Access::rejection(ctx));
-  if (handling.write == Write::none)
-    if (Status audited = state_.audit(&message.type(), handling.write); !audited && !failure)
-      failure = std::make_unique<Error>(std::move(audited).error());
+  if (Status audited = state_.audit(handling.write); !audited && !failure)
+    failure = std::make_unique<Error>(std::move(audited).error());
   const bool has_changes = has_made_changes(handling);
   const bool defers = deferred_ && deferred_->is_deferring();
 
