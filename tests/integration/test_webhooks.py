@@ -4,6 +4,7 @@ import concurrent.futures
 import contextlib
 import signal
 import sqlite3
+import time
 
 from support import build
 from support.admin import metric, request
@@ -97,6 +98,8 @@ def test_a_verified_event_is_applied_once_and_others_activate_nothing(folder):
             waiting = send(stranger, "ledger/a", "5", key=b"second")
             becomes(lambda: metric(node, "goakt_api_calls_in_flight"), 1)
             database.execute("ROLLBACK")
+            (expires_ms,) = database.execute("SELECT min(expires) FROM replies WHERE instr(key, 'webhook:adds')").fetchone()
+            assert expires_ms / 1000 - time.time() > 6.9 * 86_400, "the key must outlast the retries of a provider"
         assert response_on(waiting).status == 204
         node.kill()
         node.log_path.unlink()

@@ -400,6 +400,37 @@ TEST_CASE_FIXTURE(KeyFixture, "a key expires after the retention of its kind") {
   CHECK(ask("k", "b") == "ab");
 }
 
+TEST_CASE_FIXTURE(KeyFixture, "the key of a webhook lasts for seven days, whatever its kind says") {
+  SUBCASE("the default retention") {}
+  SUBCASE("a shorter one") {
+    actor = start<BriefRegister>("brief");
+  }
+  const auto deliver = [&](const std::string& key, const std::string& text) {
+    Message event = Message::of(text_of(text))
+                        .with_idempotency_key(key)
+                        .with_caller(Caller::service("webhook:pay"));
+    return kit.begin_ask<StringValue>(actor, std::move(event), 1min).get().value();
+  };
+  const auto pass = [&](Duration time) {
+    database->hold();
+    kit.advance(time);
+    database->resume();
+    kit.advance(500ms);
+  };
+  CHECK(deliver("evt-1", "a") == "a");
+  pass(3h);
+  CHECK(ask("other", "b") == "ab");
+  CHECK(deliver("evt-1", "a") == "a");
+  crash();
+  pass(3h);
+  CHECK(deliver("evt-1", "a") == "a");
+  pass(161h);
+  CHECK(deliver("evt-1", "a") == "a");
+  CHECK(Register::runs == 2);
+  pass(1h);
+  CHECK(database->connection->status()->keys == 0);
+}
+
 TEST_CASE_FIXTURE(KeyFixture, "a key outlives the state and the row of its actor") {
   Register::then = [](ReceiveContext&) {};
   error("k", "read");

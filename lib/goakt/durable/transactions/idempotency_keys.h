@@ -12,6 +12,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace goakt::internal {
@@ -30,8 +31,9 @@ struct KeyUse {
 // gets the stored result, and no handler runs.
 //
 // An in-memory filter recognizes most new keys as new. If the filter cannot tell, the message waits
-// for a lookup in the database, and is then checked again. Only the thread that is running the
-// grain may use this object.
+// for a lookup in the database, and is then checked again. The key of a webhook is kept for at
+// least seven days, and is always looked up. Only the thread that is running the grain may use this
+// object.
 class IdempotencyKeys {
  public:
   struct Key {
@@ -42,7 +44,9 @@ class IdempotencyKeys {
   IdempotencyKeys(const DurableKind& kind, const storage::Options& options, const Clock& clock)
       : kind_(kind), options_(options), clock_(clock) {}
 
-  void on_load(const storage::Loaded& row) { known_ = {row, pending_retention(), clock_.now()}; }
+  void on_load(const storage::Loaded& row) {
+    known_ = {row, Timespan(longest_wait() + retention()), clock_.now()};
+  }
 
   void forget_expired() {
     if (!known_.empty()) known_.expire(clock_.now());
@@ -74,8 +78,10 @@ class IdempotencyKeys {
 
  private:
   Duration retention() const;
-  Duration pending_retention() const;
-  void add(std::string key, std::string stored, Duration kept, storage::Transaction& changes);
+  Duration longest_wait() const;  // for a deferred reply
+  bool may_be_stored(std::string_view key) const;
+  // The retention of the key begins after `wait`.
+  void add(std::string key, std::string stored, Duration wait, storage::Transaction& changes);
 
   const DurableKind& kind_;
   const storage::Options& options_;
