@@ -647,6 +647,8 @@ components:
         logLevel: {type: string}
         nodeZone: {type: string, description: the setting node.zone}
         appVersion: {type: string, description: the setting cluster.app-version}
+        appBuild: {type: string, description: "a digest of the kinds, handlers and types of the application"}
+        appGeneration: {type: integer, minimum: 1, description: "orders the builds that have used the database"}
         cordon: {type: object, properties: {reason: {type: string}, by: {type: string}, since: {$ref: "#/components/schemas/Time"}}}
     Work:
       type: object

@@ -19,7 +19,8 @@ if(BUILD_SHARED_LIBS)
   add_custom_target(quick_plugins)
   add_dependencies(quick_plugins api_plugin application_plugin behaviours_plugin cli_plugin cli_twin client_program
                                  durable_plugin faults_plugin grain_plugin interop_plugin ledger_plugin load_plugin
-                                 marker_plugin neighbour_plugin projection_plugin readme_plugin shop_careless shop_v1 shop_v2)
+                                 marker_plugin neighbour_plugin projection_next projection_plugin readme_plugin
+                                 shop_careless shop_v1 shop_v2)
   add_custom_target(test_plugins DEPENDS quick_plugins whole_plugin)
   goakt_add_subdirectories(integration/build_options integration/client_program docs/readme_plugin)
   if(GOAKT_EXAMPLES)

@@ -15,6 +15,8 @@ from support.ports import free_ports
 from support.tokens import SERVICE_TOKEN, service_flag
 from support.waiting import eventually, invariant
 
+with_and_without_versions = pytest.mark.parametrize("has_versions", [True, pytest.param(False, marks=pytest.mark.slow)])
+
 
 def converted(call):
     """Returns the status and the document of call(headers). Repeats it only if the new node, on a busy machine, has not
@@ -60,15 +62,15 @@ class Member:
 
 
 @contextlib.contextmanager
-def old_and_new(folder, before_update=lambda old: None):
+def old_and_new(folder, before_update=lambda old: None, has_versions=True):
     cluster = Cluster(folder, 2, f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s",
                       "--cluster.grain-rebalance-rate=0", service_flag(folder))
     cluster.seeds = cluster.gossip[:1]
     ports = free_ports(2)
 
     def start(number):
-        return cluster.start(number, f"--plugin={build.plugin(f'shop_v{number + 1}')}", f"--cluster.app-version={number + 1}.0",
-                             f"--api.listen=127.0.0.1:{ports[number]}")
+        version = [f"--cluster.app-version={number + 1}.0"] if has_versions else []
+        return cluster.start(number, f"--plugin={build.plugin(f'shop_v{number + 1}')}", *version, f"--api.listen=127.0.0.1:{ports[number]}")
 
     with start(0) as first:
         first.ready()
@@ -76,13 +78,15 @@ def old_and_new(folder, before_update=lambda old: None):
         with start(1) as second:
             for node in (second, first):
                 wait_for_members(node.ready(), [cluster.id(0), cluster.id(1)])
-                eventually("the versions", lambda node=node: all("appVersion" in one for one in members(node).values()))
+                field = "appVersion" if has_versions else "appGeneration"
+                eventually("the versions", lambda node=node, field=field: all(field in one for one in members(node).values()))
             wait_for_partitions(first, second)
             yield Member(first, ports[0]), Member(second, ports[1])
 
 
-def test_a_grain_whose_state_was_upgraded_serves_calls_through_an_old_node(folder):
-    with old_and_new(folder) as (old, new):
+@with_and_without_versions
+def test_a_grain_whose_state_was_upgraded_serves_calls_through_an_old_node(folder, has_versions):
+    with old_and_new(folder, has_versions=has_versions) as (old, new):
         for grain, ask in (("shop.cart/a", old.ask), ("shop.cart/b", old.operator_asks)):
             assert new.ask(grain, "Add", amount=2)["version"] == 2
             new.node.ctl("passivate", grain)
@@ -92,8 +96,9 @@ def test_a_grain_whose_state_was_upgraded_serves_calls_through_an_old_node(folde
         assert old.ask("shop.cart/c", "Add", amount=1)["version"] == 1
 
 
-def test_an_old_node_accepts_new_messages_fields_and_kinds(folder):
-    with old_and_new(folder) as (old, new):
+@with_and_without_versions
+def test_an_old_node_accepts_new_messages_fields_and_kinds(folder, has_versions):
+    with old_and_new(folder, has_versions=has_versions) as (old, new):
         for port, ask in (("api", old.ask), ("admin", old.operator_asks)):
             assert ask(f"shop.cart/{port}-inactive", "SetLabel", label="x")["label"] == "x"
             assert ask(f"shop.cart/{port}-inactive", "GetLabel") == {"label": "x"}
@@ -153,8 +158,9 @@ def test_an_old_node_does_not_refuse_a_query_for_good(folder):
         assert new.api.get("/v1/grains/shop.cart?nothing=1").problem() == (400, "invalid-argument")
 
 
-def test_an_old_node_serves_events_and_states_with_their_new_fields(folder):
-    with old_and_new(folder) as (old, new):
+@with_and_without_versions
+def test_an_old_node_serves_events_and_states_with_their_new_fields(folder, has_versions):
+    with old_and_new(folder, has_versions=has_versions) as (old, new):
         new.ask("shop.cart/a", "Add", amount=2, coupon="x")
         events = eventually("the event", lambda: old.api.get("/v1/state/events").json().get("items"))
         assert events[0]["message"] == {"amount": 2, "currency": "EUR"}

@@ -5,6 +5,7 @@ from urllib.parse import quote
 
 import pytest
 
+from support import build
 from support.admin import metric, request
 from support.cluster import Cluster, members, three_nodes, wait_for_members, wait_for_partitions
 from support.crashes import is_up, verdicts
@@ -159,21 +160,49 @@ def test_a_projection_that_ends_the_process_without_a_signal_is_quarantined(fold
     pytest.fail("each start has ended")
 
 
-def test_an_old_node_leaves_the_events_that_only_a_newer_version_handles_to_it(folder):
+@pytest.mark.parametrize("has_versions", [pytest.param(True, marks=pytest.mark.slow), False])
+def test_an_old_node_leaves_the_events_that_only_a_newer_version_handles_to_it(folder, has_versions):
     cluster = cluster_of(folder, 2, f"--state.sqlite.path={folder}/state.db")
+
+    def start(number, **options):
+        return cluster.start(number, *([f"--cluster.app-version={number + 1}.0"] if has_versions else []), **options)
+
     with contextlib.ExitStack() as stack:
-        old = stack.enter_context(cluster.start(0, "--cluster.app-version=1.0")).ready()
+        old = stack.enter_context(start(0)).ready()
         record(old, 5)
         wait_for_position(old, 1)
-        new = stack.enter_context(cluster.start(1, "--cluster.app-version=2.0", environment=NEWER)).ready()
+        new = stack.enter_context(start(1, environment=NEWER)).ready()
         wait_for_members(old, [cluster.id(0), cluster.id(1)])
-        eventually("the versions", lambda: all("appVersion" in one for one in members(old).values()))
+        becomes(lambda: {one.get("appGeneration") for one in members(old).values()}, {1, 2})
         wait_for_partitions(old, new)
         assert host_among([old, new]) is old
         record(old, "abc")
         wait_for_position(old, 2)
         assert total(old) == 8
         assert host_among([old, new]) is new
+
+
+@pytest.mark.slow
+def test_after_a_rollback_a_projection_waits_at_an_event_that_only_the_newer_build_knows(folder):
+    def start(plugin):
+        return Node(folder / "node", f"--plugin={build.plugin(plugin)}", f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s")
+
+    with start("projection_plugin") as old:
+        record(old.ready(), 100)
+        wait_for_position(old, 1)
+    with start("projection_next") as new:
+        record(new.ready(), -1)  # It holds the projection before the event of the new type.
+        ask(new, "tips/a", "Int64Value", 10)
+        wait_for_failure(new, 2)
+    with start("projection_plugin") as old:
+        old.ready().ctl("projection", "skip", NAME, wait_for_failure(old, 2)["cursor"], "-y")
+        failure = wait_for_failure(old, 3)
+        assert failure["eventType"] == "google.protobuf.Int64Value" and "only a newer version" in failure["error"]
+        check_says(old, {"projection-stopped": f"{NAME} has stopped at event p00000003"})
+        assert total(old) == 100
+    with start("projection_next") as new:
+        wait_for_position(new.ready(), 3)
+        assert total(new) == 110
 
 
 @pytest.mark.slow

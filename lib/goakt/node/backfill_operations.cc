@@ -74,7 +74,9 @@ bool can_backfill(const cluster::MemberStatus& member, std::string_view kind) {
 
 bool is_newer_process(const cluster::MemberStatus& a, const cluster::MemberStatus& b) {
   const auto order = cluster::compare_versions(a.app_version, b.app_version);
-  return order != 0 ? order > 0 : std::tie(a.birthdate, a.id) > std::tie(b.birthdate, b.id);
+  if (order != 0) return order > 0;
+  if (a.is_outdated_by(b)) return false;
+  return b.is_outdated_by(a) || std::tie(a.birthdate, a.id) > std::tie(b.birthdate, b.id);
 }
 
 }  // namespace

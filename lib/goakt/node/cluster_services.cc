@@ -37,6 +37,7 @@
 #include "goakt/config/topology.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
+#include "goakt/node/app_interface.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/paused_members.h"
 #include "goakt/node/internal/rules_backup.h"
@@ -195,6 +196,7 @@ ClusterServices::ClusterServices(ActorSystem& system, const Kinds& kinds, config
   }
   states_->change_own([this](cluster::MemberStatus& status) {
     status.app_version = settings_.get(config::kClusterAppVersion);
+    status.app_build = interface_of(kinds_).build;
   });
 }
 
@@ -546,6 +548,7 @@ void ClusterServices::update_status() {
     status.grain_kinds = std::move(kinds);
     status.unguarded_kinds = std::move(unguarded);
     status.durable_kinds = std::move(durable);
+    status.app_build.generation = environment_.app_generation();
     status.lacks_database = lacks_database;
     status.is_overloaded = grains.is_overloaded();
     status.work = cluster::work_to_publish(status.work, work);

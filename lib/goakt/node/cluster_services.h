@@ -97,6 +97,8 @@ class GOAKT_INTERNAL_API ClusterServices {
     std::function<cluster::LeaseStatus()> store_lease = {};
     // Set if the cluster is one of several datacenters.
     std::shared_ptr<datacenter::GrainRouter> router = {};
+    // See cluster::AppBuild::generation.
+    std::function<int()> app_generation = [] { return 0; };
   };
 
   // `system` has the cluster_ports(). It and `kinds` must outlive this object.

@@ -122,6 +122,7 @@ struct Node::Dependencies {
   std::unique_ptr<ActorSystem> system;
   std::unique_ptr<Remoting> remoting;
   std::shared_ptr<StoreAdmission> store_admission;
+  std::shared_ptr<const TypeCheck> type_check;
   std::unique_ptr<controlplane::ControlPlane> control_plane;
   std::shared_ptr<Guarded<std::string>> database_url;
   std::unique_ptr<LeaseKeeper> lease;
@@ -161,9 +162,10 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
                                 keeper = lease.get()](storage::Connection& database) -> Status {
     GOAKT_CHECK(admission->admit(database));
     // A standby records its types when it takes the store.
-    if (keeper != nullptr && keeper->only_reads()) return {};
-    if (known.fitness() != storage::Fitness::complete) return {};
-    return types->admit(database);
+    const bool is_standby = keeper != nullptr && keeper->only_reads();
+    if (!is_standby && known.fitness() == storage::Fitness::complete) return types->admit(database);
+    types->read_generation(database);
+    return {};
   };
   const auto lifecycle = std::make_shared<operations::Lifecycle>();
   for (const auto phase : {ShutdownPhase::before_unbind, ShutdownPhase::after_actors_stop})
@@ -203,7 +205,7 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
       new Node(settings, std::move(options),
                {std::move(kept), std::move(marks), std::move(application), exporter, lifecycle,
                 std::move(audit_log), std::move(reactor), std::move(system), std::move(remoting),
-                admission, std::move(control_plane), url, std::move(lease), known_store}));
+                admission, types, std::move(control_plane), url, std::move(lease), known_store}));
   node->reloader_.on_reload("state", [url](const config::Settings& fresh) {
     url->set(fresh.get(config::kStatePostgresUrl));
   });
@@ -222,6 +224,7 @@ Node::Node(const config::Settings& settings, NodeOptions options, Dependencies d
       system_(std::move(dependencies.system)),
       remoting_(std::move(dependencies.remoting)),
       store_admission_(std::move(dependencies.store_admission)),
+      type_check_(std::move(dependencies.type_check)),
       database_url_(std::move(dependencies.database_url)),
       lease_(std::move(dependencies.lease)),
       keep_waiting_(std::bind_front(&Node::continue_start, this)),

@@ -61,6 +61,7 @@ class LeaseKeeper;
 class MarksKeeper;
 class Remoting;
 class StoreAdmission;
+class TypeCheck;
 struct SharedStore;
 
 // The options of a Node that do not come from the configuration, such as its logger. The program
@@ -208,6 +209,7 @@ class GOAKT_INTERNAL_API Node {
   const std::unique_ptr<Remoting> remoting_;
   std::shared_ptr<datacenter::Datacenters> datacenters_;
   const std::shared_ptr<StoreAdmission> store_admission_;
+  const std::shared_ptr<const TypeCheck> type_check_;
   const std::shared_ptr<Guarded<std::string>> database_url_;
   const std::unique_ptr<LeaseKeeper> lease_;  // null except in a cluster on PostgreSQL
   const std::function<bool(std::string awaited)> keep_waiting_;

@@ -38,6 +38,7 @@
 #include "goakt/node/state_engine.h"
 #include "goakt/node/store_admission.h"
 #include "goakt/node/system_options.h"
+#include "goakt/node/type_check.h"
 #include "goakt/plugin/application.h"
 #include "goakt/plugin/hosting.h"
 #include "goakt/remote/peer_client.h"
@@ -306,7 +307,8 @@ Status Node::open_services() {
                           .take_over = std::bind_front(&CrashLogStore::take_over, crashes_.get()),
                           .store_lease = lease_ ? std::bind_front(&LeaseKeeper::poll, lease_.get())
                                                 : std::function<cluster::LeaseStatus()>(),
-                          .router = role_ ? role_->router() : nullptr},
+                          .router = role_ ? role_->router() : nullptr,
+                          .app_generation = [this] { return type_check_->generation(); }},
                          stages_);
 }
 

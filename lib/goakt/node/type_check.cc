@@ -9,8 +9,6 @@
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/message_body.h"
 
-#include <google/protobuf/message.h>
-
 #include <algorithm>
 #include <iterator>
 #include <map>
@@ -36,18 +34,14 @@ std::vector<const MessageType*> storable_types(const Kinds& kinds) {
     if (const auto* const events = kind->durable->followed_types)
       for (const internal::FollowedType& event : *events) types.push_back(event.type);
   }
-  std::erase_if(types,
-                [](const MessageType* type) { return type == nullptr || type->codec == nullptr; });
   return types;
 }
 
-Result<std::vector<const google::protobuf::Descriptor*>> storable_descriptors(const Kinds& kinds) {
+std::vector<const google::protobuf::Descriptor*> storable_descriptors(const Kinds& kinds) {
   std::vector<const google::protobuf::Descriptor*> descriptors;
-  for (const MessageType* const type : storable_types(kinds)) {
-    GOAKT_TRY(const Message example, Message::of_type(*type));
-    const void* const message = type->codec->as_protobuf(example.value());
-    descriptors.push_back(static_cast<const google::protobuf::Message*>(message)->GetDescriptor());
-  }
+  for (const MessageType* const type : storable_types(kinds))
+    if (const auto* const descriptor = protobuf_descriptor_of(type))
+      descriptors.push_back(descriptor);
   return descriptors;
 }
 
@@ -56,21 +50,25 @@ std::set<std::string> handled_by(const Kind& kind, const Kinds& kinds) {
   for (const MessageType* const type : kind.accepts)
     if (type->codec != nullptr) handled.insert(type->name);
   for (const auto& activity : kinds.activities()) handled.insert(kActivityLabel + activity->kind);
+  if (const auto* const events = kind.durable->followed_types)
+    for (const internal::FollowedType& event : *events)
+      handled.insert(internal::name_of_event_type(event.type->name));
   return handled;
 }
 
 // Updates the entry of a kind in TypeCatalog::handlers, and returns the types that it has lost.
 // What only a newer version handles is not lost: old nodes must be able to restart during an
-// update.
+// update. Where the versions do not decide, `is_superseded` tells whether this node is an old one.
 std::set<std::string> replace_handlers(std::map<std::string, std::string>& versions,
                                        const std::set<std::string>& handled,
-                                       const std::string& own_version) {
+                                       const std::string& own_version, bool is_superseded) {
   std::set<std::string> removed;
   std::erase_if(versions, [&](const auto& entry) {
     const auto& [type, version] = entry;
-    if (!own_version.empty() && !version.empty() &&
-        cluster::compare_versions(version, own_version) > 0)
-      return false;
+    const std::strong_ordering order = own_version.empty() || version.empty()
+                                           ? std::strong_ordering::equal
+                                           : cluster::compare_versions(version, own_version);
+    if (order == 0 ? is_superseded : order > 0) return false;
     if (!handled.contains(type)) removed.insert(type);
     return true;
   });
@@ -87,10 +85,6 @@ std::string type_of_waiting(const storage::MessageRow& row) {
   return body->message.type;
 }
 
-std::string removal_declaration(std::string_view kind, std::string_view type) {
-  return std::string(kind).append(" without ").append(type);
-}
-
 // Reads all messages of the kind, in pages, which is needed only once after a handler was removed.
 Result<std::vector<storage::BreakingChange>> find_stranded(storage::Connection& database,
                                                            const std::string& kind,
@@ -105,8 +99,8 @@ Result<std::vector<storage::BreakingChange>> find_stranded(storage::Connection& 
       if (!row.id.starts_with(prefix)) return stranded;
       if (const std::string type = type_of_waiting(row);
           !row.is_dead_letter && types.erase(type) != 0)
-        stranded.push_back(
-            {removal_declaration(kind, type), "strands a message that waits for " + row.id});
+        stranded.push_back({storage::removal_declaration(kind, type),
+                            "strands a message that waits for " + row.id});
     }
     query.after_id = rows.back().id;
     query.after_number = rows.back().message.number;
@@ -149,15 +143,27 @@ Status TypeCheck::admit(storage::Connection& database) {
   return {};
 }
 
+// The request that waits for this one reports a failure of the database.
+void TypeCheck::read_generation(storage::Connection& database) {
+  if (generation_ != 0) return;
+  const Result<std::string> stored = database.read_catalog();
+  if (!stored) return;
+  if (Result<storage::TypeCatalog> catalog = storage::TypeCatalog::parse(*stored))
+    generation_ = catalog->add_build(interface_.build.digest, interface_.features);
+}
+
 // A replacement fails only if another connection has been admitted, so the loop ends.
-Status TypeCheck::store_catalog(storage::Connection& database) const {
+Status TypeCheck::store_catalog(storage::Connection& database) {
   for (;;) {
     GOAKT_TRY(const std::string stored, database.read_catalog());
     GOAKT_TRY(const auto before, storage::TypeCatalog::parse(stored));
-    GOAKT_TRY(const auto after, updated(before, database));
-    if (after == before) return {};
-    GOAKT_TRY(const bool is_replaced, database.replace_catalog(stored, after.json()));
-    if (is_replaced) return {};
+    GOAKT_TRY(auto after, updated(before, database));
+    if (after != before) {
+      GOAKT_TRY(const bool is_replaced, database.replace_catalog(stored, after.json()));
+      if (!is_replaced) continue;
+    }
+    generation_ = after.add_build(interface_.build.digest, interface_.features);
+    return {};
   }
 }
 
@@ -166,17 +172,21 @@ Result<storage::TypeCatalog> TypeCheck::updated(storage::TypeCatalog catalog,
   const auto is_accepted = [&](const std::string& declaration) {
     return std::ranges::count(kinds_.accepted_changes, declaration) != 0;
   };
-  GOAKT_TRY(const auto descriptors, storable_descriptors(kinds_));
-  std::vector<storage::BreakingChange> changes = catalog.add(descriptors);
+  catalog.add_build(interface_.build.digest, interface_.features);
+  const bool is_superseded = catalog.is_superseded(interface_.build.digest);
+  std::vector<storage::BreakingChange> changes = catalog.add(storable_descriptors(kinds_));
   std::erase_if(changes, [&](const auto& change) { return is_accepted(change.declaration); });
   for (const Kind* const kind : kinds_.all()) {
     if (!kind->durable) continue;
     const std::string name(kind->durable->name);
     const bool takes_any_message = kind->accepts.empty() || kind->durable->upgrades_messages;
-    auto removed = replace_handlers(catalog.handlers[name], handled_by(*kind, kinds_), version_);
+    auto& versions = catalog.handlers[name];
+    std::erase_if(versions, [&](const auto& entry) {
+      return is_accepted(storage::removal_declaration(name, entry.first));
+    });
+    auto removed = replace_handlers(versions, handled_by(*kind, kinds_), version_, is_superseded);
     std::erase_if(removed, [&](const std::string& type) {
-      return (takes_any_message && !type.starts_with(kActivityLabel)) ||
-             is_accepted(removal_declaration(name, type));
+      return takes_any_message && !type.starts_with(kActivityLabel);
     });
     GOAKT_TRY(const auto stranded, find_stranded(database, name, std::move(removed)));
     std::ranges::copy(stranded, std::back_inserter(changes));

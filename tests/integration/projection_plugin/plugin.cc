@@ -1,5 +1,6 @@
 // A projection and the source of its events, for tests/support/projections.py. With the variable
 // PROJECTION_IS_NEWER, it is a later version, which accepts negative numbers and follows texts.
+// The plugin projection_next is a build whose source records a type that this one does not know.
 // PROJECTION_KEEPS_DOCUMENTS selects a projection that stores the events in its state.
 #include <goakt/goakt.h>
 
@@ -97,14 +98,38 @@ class Archive final : public goakt::Projection<ListValue> {
   static constexpr auto handles = goakt::handlers(&Archive::add, &Archive::get);
 };
 
+#ifdef PROJECTION_NEXT
+class Tips final : public goakt::Durable<Empty> {
+  void record_tip(const Int64Value& tip) { record(tip); }
+
+ public:
+  static constexpr std::string_view kind = "tips";
+  static constexpr auto handles = goakt::handlers(&Tips::record_tip);
+};
+
+class SumWithTips final : public Sum {
+  void add_tip(const Recorded<Int64Value>& tip) { increase(tip->value()); }
+
+ public:
+  static constexpr auto handles =
+      goakt::handlers(&Sum::add_positive, &SumWithTips::add_tip, &Sum::get);
+};
+#endif
+
 }  // namespace
 
 GOAKT_PLUGIN("projection", plugin) {
   plugin.grain<Source>();
+#ifdef PROJECTION_NEXT
+  plugin.grain<Tips>();
+  using DefaultSum = SumWithTips;
+#else
+  using DefaultSum = Sum;
+#endif
   if (std::getenv("PROJECTION_IS_NEWER") != nullptr)
     plugin.grain<NewerSum>();
   else if (std::getenv("PROJECTION_KEEPS_DOCUMENTS") != nullptr)
     plugin.grain<Archive>();
   else
-    plugin.grain<Sum>();
+    plugin.grain<DefaultSum>();
 }

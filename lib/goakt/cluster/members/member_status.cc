@@ -47,8 +47,10 @@ std::uint32_t digest_of_handler(std::string_view kind, std::string_view type) {
 }
 
 bool MemberStatus::is_outdated_by(const MemberStatus& other) const {
-  return !app_version.empty() && !other.app_version.empty() &&
-         compare_versions(app_version, other.app_version) < 0;
+  if (!app_version.empty() && !other.app_version.empty())
+    if (const auto order = compare_versions(app_version, other.app_version); order != 0)
+      return order < 0;
+  return app_build.precedes(other.app_build);
 }
 
 std::strong_ordering compare_versions(std::string_view a, std::string_view b) {

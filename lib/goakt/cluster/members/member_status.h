@@ -2,6 +2,7 @@
 
 #include "goakt/base/export.h"
 #include "goakt/base/metrics/work_report.h"
+#include "goakt/cluster/members/app_build.h"
 #include "goakt/cluster/members/failed_members.h"
 #include "goakt/cluster/members/member_id.h"
 #include "goakt/cluster/store/node_address.h"
@@ -42,6 +43,7 @@ struct GOAKT_INTERNAL_API MemberStatus {
   int weight = 100;
   // The version of the user's application; may be empty.
   std::string app_version = {};
+  AppBuild app_build = {};
 
   // Why, by whom and when (nanoseconds since 1970) the node was taken out of service.
   std::string reason = {};
@@ -94,7 +96,8 @@ struct GOAKT_INTERNAL_API MemberStatus {
     return is_overloaded || (for_durable && lacks_database);
   }
 
-  // Returns true if both have a version, and that of `other` is newer.
+  // Returns true if `other` runs a newer version of the application. Unless both have an
+  // `app_version`, and these differ, their builds decide. This is only a partial order.
   bool is_outdated_by(const MemberStatus& other) const;
 
   std::string encode() const;

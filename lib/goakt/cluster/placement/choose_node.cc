@@ -21,23 +21,42 @@ namespace {
 
 constexpr const char* kPrefersOtherZone = "the policy prefers another node zone";
 
-// Returns the newest of the hosts that report a handler for the message of a grain, or null.
-const MemberStatus* newest_with_handler(const PlacedActor& grain, const std::vector<Host>& hosts) {
-  const MemberStatus* newest = nullptr;
+// The versions of the application that some hosts run. They are only partially ordered, so there
+// need not be a newest one.
+class AppVersions {
+ public:
+  // `host` must outlive this object.
+  void add(const MemberStatus& host) {
+    const auto is_same = [&](const MemberStatus* known) {
+      return known->app_version == host.app_version &&
+             known->app_build.digest == host.app_build.digest &&
+             known->app_build.generation == host.app_build.generation;
+    };
+    if (std::ranges::none_of(distinct_, is_same)) distinct_.push_back(&host);
+  }
+
+  bool has_newer_than(const MemberStatus& host) const {
+    return std::ranges::any_of(
+        distinct_, [&](const MemberStatus* known) { return host.is_outdated_by(*known); });
+  }
+
+ private:
+  std::vector<const MemberStatus*> distinct_;
+};
+
+// Returns the versions of the hosts that report a handler for the message of a grain.
+AppVersions versions_with_handler(const PlacedActor& grain, const std::vector<Host>& hosts) {
+  AppVersions versions;
   for (const Host& host : hosts)
-    if (is_in_service(host) && !host.status.app_version.empty() &&
-        host.status.handles(grain.kind, grain.message_type) &&
-        (newest == nullptr || newest->is_outdated_by(host.status)))
-      newest = &host.status;
-  return newest;
+    if (is_in_service(host) && host.status.handles(grain.kind, grain.message_type))
+      versions.add(host.status);
+  return versions;
 }
 
-bool is_too_old(const MemberStatus& host, const PlacedActor& grain, const MemberStatus* newest) {
+bool is_too_old(const MemberStatus& host, const PlacedActor& grain, const AppVersions& able) {
   const bool has_handler = host.handles(grain.kind, grain.message_type);
-  if (grain.newer_than.empty())
-    return !has_handler && newest != nullptr && host.is_outdated_by(*newest);
-  return !has_handler || host.app_version.empty() ||
-         compare_versions(host.app_version, grain.newer_than) <= 0;
+  if (!grain.newer_than) return !has_handler && able.has_newer_than(host);
+  return !has_handler || !grain.newer_than->is_outdated_by(host);
 }
 
 // All versions must agree on it. FNV alone would rank similar ids alike for most names, so the
@@ -174,11 +193,11 @@ class NodeChooser {
     if (!actor_.is_grain) return true;
 
     const std::size_t of_any_age = choice_.preferred;
-    const MemberStatus* const able = newest_with_handler(actor_, hosts_);
+    const AppVersions able = versions_with_handler(actor_, hosts_);
     if (!require("the node's version is too old",
                  [&](const Host& host) { return !is_too_old(host.status, actor_, able); }))
       return refuse("no member with a newer version of the application can take the grain");
-    needs_newer_ = choice_.preferred != of_any_age || !actor_.newer_than.empty();
+    needs_newer_ = choice_.preferred != of_any_age || actor_.newer_than != nullptr;
     return true;
   }
 
@@ -273,15 +292,11 @@ class NodeChooser {
 
   // Returns true if that has removed a host.
   bool prefer_newest() {
-    std::string_view newest;
-    for (const std::size_t i : left())
-      if (newest.empty() || compare_versions(hosts_[i].status.app_version, newest) > 0)
-        newest = hosts_[i].status.app_version;
+    AppVersions versions;
+    for (const std::size_t i : left()) versions.add(hosts_[i].status);
     const std::size_t of_all_versions = choice_.preferred;
-    prefer("another node has a newer version", [&](const Host& host) {
-      const std::string& version = host.status.app_version;
-      return version.empty() || compare_versions(version, newest) >= 0;
-    });
+    prefer("another node has a newer version",
+           [&](const Host& host) { return !versions.has_newer_than(host.status); });
     return choice_.preferred != of_all_versions;
   }
 

@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -33,8 +34,8 @@ struct PlacedActor {
   MemberId destination = {};
   // The type of the message for which a grain is activated; may be empty.
   std::string message_type = {};
-  // A version of the application that cannot read that message or the grain's state; may be empty.
-  std::string newer_than = {};
+  // A member whose version cannot read that message or the grain's state; may be null.
+  std::shared_ptr<const MemberStatus> newer_than = {};
   bool is_eager = false;
   // For plans, unless `is_relocatable`. A literal.
   std::string_view stays_because = "it is not relocatable";

@@ -90,6 +90,18 @@ static void json_fields(json_struct::Is<FailureRecord> auto& record, auto field)
   field("cluster_size", record.cluster_size);
 }
 
+static void json_fields(json_struct::Is<KindInterface> auto& kind, auto field) {
+  field("name", kind.name);
+  field("digest", kind.digest);
+  field("features", kind.features);
+}
+
+static void json_fields(json_struct::Is<AppBuild> auto& build, auto field) {
+  field("digest", build.digest);
+  field("generation", build.generation);
+  field("kinds", build.kinds);
+}
+
 static void json_fields(json_struct::Is<MemberStatus> auto& status, auto field) {
   field("id", status.id);
   field("remoting", status.remoting);
@@ -98,6 +110,7 @@ static void json_fields(json_struct::Is<MemberStatus> auto& status, auto field) 
   field("state", status.state);
   field("weight", status.weight);
   field("app_version", status.app_version);
+  field("app_build", status.app_build);
   field("reason", status.reason);
   field("by", status.by);
   field("since", status.since);

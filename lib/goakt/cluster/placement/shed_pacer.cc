@@ -29,6 +29,7 @@ constexpr WorkMargin kUtilizationMargin{0.1, 0.08};
 bool is_cluster_calm(const ClusterView& view) {
   if (!view.has_quorum() || !view.is_settled() || is_mixed(view)) return false;
   const std::string* version = nullptr;
+  const AppBuild* build = nullptr;
   for (const Member& member : view.present()) {
     const MemberStatus& status = member.status;
     if (!member.is_working() || member.gossip.liveness != Liveness::alive || !status.has_reported())
@@ -36,6 +37,8 @@ bool is_cluster_calm(const ClusterView& view) {
     if (status.state == NodeState::drained) continue;
     if (version == nullptr) version = &status.app_version;
     if (!is_in_service(member) || status.app_version != *version) return false;
+    if (build == nullptr) build = &status.app_build;
+    if (build->precedes(status.app_build) || status.app_build.precedes(*build)) return false;
   }
   return true;
 }

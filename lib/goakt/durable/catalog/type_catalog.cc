@@ -5,6 +5,7 @@
 #include <google/protobuf/descriptor.h>
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 #include <utility>
 
@@ -19,9 +20,16 @@ void json_fields(json_struct::Is<StoredField> auto& stored, auto field) {
   field("removed", stored.is_removed);
 }
 
+void json_fields(json_struct::Is<StoredBuild> auto& build, auto field) {
+  field("digest", build.digest);
+  field("generation", build.generation);
+}
+
 void json_fields(json_struct::Is<TypeCatalog> auto& catalog, auto field) {
   field("types", catalog.types);
   field("handlers", catalog.handlers);
+  field("builds", catalog.builds);
+  field("features", catalog.features);
 }
 
 namespace {
@@ -152,6 +160,24 @@ std::vector<BreakingChange> TypeCatalog::add(
   for (const auto* const message : messages)
     update.visit(*message, std::string(message->full_name()));
   return std::move(update.changes);
+}
+
+int TypeCatalog::add_build(std::uint32_t digest, const std::set<std::uint32_t>& its_features) {
+  if (const auto known = std::ranges::find(builds, digest, &StoredBuild::digest);
+      known != builds.end())
+    return known->generation;
+  std::vector<std::uint32_t> all;
+  std::ranges::set_union(features, its_features, std::back_inserter(all));
+  const int added = all.size() > features.size() ? 1 : 0;
+  const int generation = builds.empty() ? 1 : builds.back().generation + added;
+  features = std::move(all);
+  builds.push_back({digest, generation});
+  return generation;
+}
+
+bool TypeCatalog::is_superseded(std::uint32_t digest) const {
+  return std::ranges::count(builds, digest, &StoredBuild::digest) != 0 &&
+         builds.back().digest != digest;
 }
 
 }  // namespace goakt::storage

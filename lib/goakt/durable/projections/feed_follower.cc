@@ -1,10 +1,13 @@
 #include "goakt/durable/projections/feed_follower.h"
 
+#include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/grains/newer_member.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/grain_id.h"
+#include "goakt/durable/catalog/recorded_types.h"
+#include "goakt/durable/catalog/type_catalog.h"
 #include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/stable_id.h"
 
@@ -60,8 +63,65 @@ void FeedFollower::on_read(Result<storage::EventPage> page) {
   const bool has_changed = page ? page->next != position_.after || position_.failure.has_value()
                                 : page.error().is(ErrorCode::cursor_expired);
   if (!has_changed) return read_later();
+  if (page)
+    if (std::set<std::string> types = unfamiliar_types(*page); !types.empty())
+      return look_up(std::move(types));
   page_ = std::move(page);
   index_ = 0;
+}
+
+// -- Types without a handler
+
+// Returns the types of the page that this build neither handles nor records, and has not looked up.
+// It must pass over those that it records, or a rollback would stop at each of its own events.
+std::set<std::string> FeedFollower::unfamiliar_types(const storage::EventPage& page) {
+  std::set<std::string> types;
+  for (const storage::EventRow& row : page.events)
+    if (find_type(row.event.type) == nullptr && !unhandled_.contains(row.event.type))
+      types.insert(row.event.type);
+  if (types.empty()) return types;
+  for (const MessageType* const recorded : recorded_types())
+    if (types.erase(recorded->name) != 0) unhandled_.emplace(recorded->name, Unhandled::pass_over);
+  return types;
+}
+
+// A node adds its handlers to the catalog before it stores anything, so a catalog that is read
+// after an event has the handlers of the build that has recorded the event.
+void FeedFollower::look_up(std::set<std::string> types) {
+  const auto found = std::make_shared<UnhandledTypes>();
+  const std::string kind(grain_kind_of(host_.cell).durable->name);
+  auto request = [found, kind, types = std::move(types)](storage::Connection& database) -> Status {
+    GOAKT_TRY(const std::string stored, database.read_catalog());
+    GOAKT_TRY(storage::TypeCatalog catalog, storage::TypeCatalog::parse(stored));
+    for (const std::string& type : types)
+      (*found)[type] = catalog.handlers[kind].contains(name_of_event_type(type))
+                           ? Unhandled::await_newer_version
+                           : Unhandled::pass_over;
+    return {};
+  };
+  auto done = [found, next = in_turn(&FeedFollower::on_looked_up)](Status status) {
+    if (status)
+      next(std::move(*found));
+    else
+      next(unexpected(std::move(status).error()));
+  };
+  host_.client.run_for_node(std::move(request), std::move(done));
+}
+
+void FeedFollower::on_looked_up(Result<UnhandledTypes> types) {
+  if (!types) return read_later();
+  unhandled_.merge(*types);
+  read();
+}
+
+Status FeedFollower::check_can_pass_over(const std::string& type) const {
+  if (unhandled_.at(type) == Unhandled::pass_over) return {};
+  const std::string declaration = storage::removal_declaration(
+      grain_kind_of(host_.cell).durable->name, name_of_event_type(type));
+  return fail(ErrorCode::unhandled,
+              "only a newer version of the application handles " + type +
+                  "; deploy that version, skip the event, or declare plugin.accept_change(\"" +
+                  declaration + "\")");
 }
 
 // -- Events
@@ -85,6 +145,10 @@ Message FeedFollower::next_event(storage::Transaction& changes) {
     value = upgrade_if_needed(row.event, std::move(value));
     if (!value) {
       stop_at_event(value.error(), changes);
+      return {};
+    }
+    if (const Status passes = *value ? Status() : check_can_pass_over(row.event.type); !passes) {
+      stop_at_event(passes.error(), changes);
       return {};
     }
     if (const FollowedType* const followed = *value ? find_type(value->type().name) : nullptr)
@@ -166,6 +230,7 @@ void FeedFollower::stop(std::string event_type, const Error& error, storage::Tra
   store_position(changes);
   is_stopped_ = true;
   page_.reset();
+  unhandled_.clear();  // The retry must see a catalog that has changed.
 }
 
 storage::Transaction FeedFollower::retry(const storage::DueMessage& reminder) {

@@ -14,8 +14,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -34,6 +36,11 @@ struct FollowedEvent {
 //   reading --a page arrives--> handling --the page ends--> reading
 //      |                           |
 //      +--the cursor is refused----+--an event fails--> stopped --the retry is due--> reading
+//
+// An event without a handler is passed over, unless a newer version of the projection handles it.
+// If a member runs that version, the projection moves there. If none does, and only that version
+// can have recorded the event, the projection stops. The catalog of the store tells this case
+// apart.
 //
 // The position is stored in a database row. One save can commit the changes of many events, but
 // should write that row only once. The row is therefore replaced in two steps. When the position
@@ -82,6 +89,10 @@ class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
   void renew(storage::Save& save);
 
  private:
+  // What becomes of an event without a handler while no newer member can take it.
+  enum class Unhandled : std::uint8_t { pass_over, await_newer_version };
+  using UnhandledTypes = std::map<std::string, Unhandled>;
+
   const storage::EventRow& current() const { return (*page_)->events[index_]; }
 
   // Returns a function for any thread that runs `step` in a turn, unless this object has ended.
@@ -91,6 +102,10 @@ class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
   void read();
   void read_later();
   void on_read(Result<storage::EventPage> page);
+  std::set<std::string> unfamiliar_types(const storage::EventPage& page);
+  void look_up(std::set<std::string> types);
+  void on_looked_up(Result<UnhandledTypes> types);
+  Status check_can_pass_over(const std::string& type) const;
   void end_page(storage::Transaction& changes);
   void pass_event();
   void stop_at_event(const Error& error, storage::Transaction& changes);
@@ -105,7 +120,8 @@ class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
   storage::ProjectionPosition position_;
   bool is_stopped_;
   bool has_reached_end_ = false;
-  bool is_removed_ = false;  // A step has removed the stored position, and no save covers it yet.
+  bool is_removed_ = false;   // A step has removed the stored position, and no save covers it yet.
+  UnhandledTypes unhandled_;  // has all types of the page that have no handler
   // The page that is being handled, or the refusal of the cursor.
   std::optional<Result<storage::EventPage>> page_;
   std::size_t index_ = 0;  // of its first event that has not been passed

@@ -163,6 +163,14 @@ OrProblem<controlplane::Record> find_successor(const datacenter::Datacenters& da
   return *std::move(record);
 }
 
+// Returns what tells the application of `member` apart from that of `other`.
+std::string version_or_build(const Member& member, const Member& other) {
+  const std::string& version = member.status.app_version;
+  const std::string& theirs = other.status.app_version;
+  return version.empty() || theirs.empty() || version == theirs ? member.status.app_build.id()
+                                                                : version;
+}
+
 // Checks that the members of the successor, `theirs`, can run the application of `own`.
 OrProblem<void> check_application(const Member& own, const std::vector<Host>& theirs,
                                   const std::string& successor) {
@@ -174,9 +182,9 @@ OrProblem<void> check_application(const Member& own, const std::vector<Host>& th
   for (const Host& other : theirs)
     if (other.status.is_outdated_by(own.status))
       return problem(Problem::wrong_state, other.name + " runs version " +
-                                               other.status.app_version +
+                                               version_or_build(other, own) +
                                                " of the application, which is older than " +
-                                               own.status.app_version + " on " + own.name);
+                                               version_or_build(own, other) + " on " + own.name);
   for (const std::string& kind : own.status.grain_kinds) {
     const auto has_kind = [&](const Host& other) {
       return cluster::is_in_service(other) && other.status.has_grain_kind(kind);

@@ -186,15 +186,27 @@ TEST_CASE_FIXTURE(Fleet, "a grain avoids the versions that are too old for it, a
   actor.message_type = "shop.New";
   CHECK(choose() == "c");
   actor.message_type = "";
-  actor.newer_than = "1";
+  actor.newer_than = std::make_shared<MemberStatus>(hosts[0].status);
   CHECK(choose() == "c");
-  actor.newer_than = "2";
+  actor.newer_than = std::make_shared<MemberStatus>(hosts[2].status);
   CHECK(choose() == "no member with a newer version of the application can take the grain");
 
   hosts[2].status.state = NodeState::cordoned;
-  actor.newer_than = "";
+  actor.newer_than = nullptr;
   CHECK(choose({UseExcluded::if_others_fail}) == "a");
   actor.message_type = "shop.New";
+  CHECK(choose({UseExcluded::if_others_fail}) == "c");
+
+  // Without versions, the builds decide.
+  for (Host& host : hosts) {
+    const std::uint32_t features = host.id == "c" ? 2 : 1;
+    host.status.app_version.clear();
+    host.status.app_build = {.digest = features, .kinds = {{7, features, features}}};
+  }
+  CHECK(choose({UseExcluded::if_others_fail}) == "c");
+  actor.message_type = "";
+  CHECK(choose({UseExcluded::if_others_fail}) == "a");
+  actor.newer_than = std::make_shared<MemberStatus>(hosts[0].status);
   CHECK(choose({UseExcluded::if_others_fail}) == "c");
 }
 

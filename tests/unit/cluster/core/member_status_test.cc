@@ -29,6 +29,7 @@ TEST_CASE("statuses and rules are read as they were written") {
                             .state = NodeState::drained,
                             .weight = 5,
                             .app_version = "1.2",
+                            .app_build = {0xffffffff, 2, {{8, 9, 10}}},
                             .reason = "kernel",
                             .by = "alice",
                             .since = 6,

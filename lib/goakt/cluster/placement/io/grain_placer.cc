@@ -350,7 +350,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     NewActor grain{placed_grain(id, grains_)};
     grain.destination = destination;
     grain.message_type = cause.message_type;
-    if (cause.needs_newer) grain.newer_than = self_.status.app_version;
+    if (cause.needs_newer) grain.newer_than = std::make_shared<MemberStatus>(view.self().status);
     grain.placement = strategy_of_grains(grain.kind, grains_, *cluster.rules->cached());
     if (grain.placement == Strategy::local) grain.placement = Strategy::random;
     if (const auto chosen = ActorRecord::decode(go_record); chosen && grain.role.empty())
@@ -493,9 +493,10 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 
   // Returns true if this node can run the grain, and no rival satisfies the preferences better.
   bool is_last_resort(const GrainId& id, Rivals rivals) const {
-    const std::vector<Host> hosts = hosts_of(cluster.view->get(), [&](const Member& member) {
+    const ClusterView view = cluster.view->get();
+    const std::vector<Host> hosts = hosts_of(view, [&](const Member& member) {
       return member.is_working() &&
-             (rivals == Rivals::all || !member.status.is_outdated_by(self_.status));
+             (rivals == Rivals::all || !member.status.is_outdated_by(view.self().status));
     });
     const NodeChoice choice = choose_node(placed_grain(id, grains_), hosts,
                                           *cluster.rules->cached(), {UseExcluded::if_no_other});

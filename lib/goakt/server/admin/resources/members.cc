@@ -35,6 +35,8 @@ bool abbreviates(std::string_view text, std::string_view id) {
 
 void add_status(Json& json, const cluster::MemberStatus& status) {
   if (!status.app_version.empty()) json.set("appVersion", status.app_version);
+  if (!status.app_build.kinds.empty()) json.set("appBuild", status.app_build.id());
+  if (status.app_build.generation != 0) json.set("appGeneration", status.app_build.generation);
   if (status.state == cluster::NodeState::active) return;
   Json cordon;
   cordon.set("reason", status.reason).set("by", status.by);

@@ -13,6 +13,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cstddef>
+#include <map>
 #include <memory>
 
 namespace goakt::server {
@@ -41,11 +42,17 @@ std::vector<HostPort> converting_members(const operations::LocalNode& node,
     for (const cluster::Member& peer : view.peers())
       if (own.is_outdated_by(peer.status)) able.push_back(&peer.status);
   std::ranges::shuffle(able, Rng::local());
-  std::ranges::stable_sort(able, [](const auto* a, const auto* b) {
-    return cluster::compare_versions(a->app_version, b->app_version) > 0;
-  });
-  std::vector<HostPort> addresses;
+  // Versions are only partially ordered, so a sort cannot compare them directly.
+  const auto count_newer = [&able](const cluster::MemberStatus* member) {
+    return std::ranges::count_if(able, [member](const cluster::MemberStatus* other) {
+      return member->is_outdated_by(*other);
+    });
+  };
+  std::multimap<std::ptrdiff_t, const cluster::MemberStatus*> newest_first;
   for (const cluster::MemberStatus* member : able)
+    newest_first.emplace(count_newer(member), member);
+  std::vector<HostPort> addresses;
+  for (const auto& [newer, member] : newest_first)
     if (auto address = parse_host_port(member->remoting.text()))
       addresses.push_back(*std::move(address));
   return addresses;

@@ -42,12 +42,12 @@ struct Applicant {
   std::string receiver;  // the name of the grain or actor
 };
 
-// Returns true if a member has a newer cluster.app-version than this node.
+// Returns true if a member has a newer version of the application than this node.
 bool has_newer_member(const operations::LocalNode& node);
 
 // Converts protobuf messages from and to JSON. During a rolling update of the application, this
 // node may not know all fields of a message. In that case, the conversion is delegated to a member
-// with a newer cluster.app-version (docs/internals/moves.md#updates-of-an-application). A
+// with a newer version (docs/internals/moves.md#updates-of-an-application). A
 // conversion has no side effects, so it can be retried, and the other member need not trust this
 // node.
 //
