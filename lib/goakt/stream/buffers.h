@@ -53,7 +53,7 @@ Stream<std::vector<T>> batched(Stream<T> input, std::size_t limit, Duration max_
       GOAKT_CO_CHECK(co_await change);
     }
     const std::size_t size = batch.size();
-    co_yield batch;
+    co_yield stream::lend(batch);
     batch.clear();
     batch.reserve(size);
   }
@@ -65,7 +65,7 @@ template <class T>
 Stream<T> while_there_is_room(Stream<T> input, Channel<T> channel, std::size_t capacity) {
   ReceiveContext& ctx = co_await current_context;
   while (T* element = co_await input.next(ctx)) {
-    co_yield *element;
+    co_yield stream::lend(*element);
     if (channel.size() >= capacity) GOAKT_CO_CHECK(co_await channel.wait_for_room(ctx));
   }
   co_return input.status();
@@ -81,7 +81,7 @@ Stream<T> buffered(Stream<T> input, std::size_t capacity, Overflow overflow) {
   const Stream<Status> writer = stream::start(
       ctx, close_after(inlets_of(channel), internal::write_all(ctx, std::move(input), channel)));
   Stream<T> elements = channel.read();
-  while (T* element = co_await elements.next(ctx)) co_yield *element;
+  while (T* element = co_await elements.next(ctx)) co_yield stream::lend(*element);
   co_return elements.status();
 }
 
@@ -107,7 +107,7 @@ Stream<T> read_in_child(Stream<T> input) {
   while (std::vector<T>* chunk = co_await chunks.next(ctx))
     for (std::size_t i = 0; i < chunk->size(); ++i) {
       T element(std::move((*chunk)[i]));  // A vector of bool has no references to lend.
-      co_yield element;
+      co_yield stream::lend(element);
     }
   co_return chunks.status();
 }

@@ -212,7 +212,7 @@ class Channel : public ChannelBase {
     ReceiveContext& ctx = co_await current_context;
     for (;;) {
       if (std::optional<T> element = channel.try_pop()) {
-        co_yield *element;
+        co_yield stream::lend(*element);
         continue;
       }
       if (channel.has_ended()) co_return channel.outcome();

@@ -77,7 +77,7 @@ Stream<T> merge(std::vector<Stream<T>> inputs, std::vector<unsigned> weights = {
   for (std::size_t id = 0; id < inputs.size(); ++id) open.add(id, inputs[id], weights[id]);
   while (!open.empty()) {
     GOAKT_CO_TRY(const internal::Selected next, co_await open.next(ctx));
-    if (next.element != nullptr) co_yield next.as<T>();
+    if (next.element != nullptr) co_yield stream::lend(next.as<T>());
   }
   co_return Status();
 }
@@ -108,7 +108,7 @@ Stream<T> merge_sorted(std::vector<Stream<T>> inputs, K key) {
           (!least || key(std::as_const(*heads[id])) < key(std::as_const(*heads[*least]))))
         least = id;
     if (!least) co_return Status();
-    co_yield *heads[*least];
+    co_yield stream::lend(*heads[*least]);
     missing.add(*least, inputs[*least]);
   }
 }
@@ -128,7 +128,7 @@ Stream<std::tuple<T...>> zip(Stream<T>... inputs) requires(sizeof...(T) > 1) {
       missing.remove(next.id);
     }
     std::tuple<T...> row = elements.take();
-    co_yield row;
+    co_yield stream::lend(row);
   }
 }
 
@@ -148,7 +148,7 @@ Stream<std::tuple<T...>> latest(Stream<T>... inputs) requires(sizeof...(T) > 1) 
     elements.store(next);
     if (!elements.is_complete()) continue;
     std::tuple<T...> row = elements.copy();
-    co_yield row;
+    co_yield stream::lend(row);
   }
   co_return Status();
 }

@@ -30,10 +30,10 @@ Stream<RangeValue<Range>> range_stream(Range range) {
   };
   for (auto&& element : range) {
     if constexpr (kOwnsElements && std::same_as<decltype(element), RangeValue<Range>&>) {
-      co_yield element;
+      co_yield stream::lend(element);
     } else {
       RangeValue<Range> copy(std::forward<decltype(element)>(element));
-      co_yield copy;
+      co_yield stream::lend(copy);
     }
   }
   co_return Status();
@@ -42,7 +42,7 @@ Stream<RangeValue<Range>> range_stream(Range range) {
 template <class R>
 Stream<R> result_stream(Task<R> task) {
   R result = co_await task;
-  co_yield result;
+  co_yield stream::lend(result);
   co_return Status();
 }
 
@@ -92,7 +92,7 @@ template <class T>
 Stream<T> concat(std::vector<Stream<T>> inputs) {
   ReceiveContext& ctx = co_await current_context;
   for (Stream<T>& input : inputs) {
-    while (T* element = co_await input.next(ctx)) co_yield *element;
+    while (T* element = co_await input.next(ctx)) co_yield stream::lend(*element);
     GOAKT_CO_CHECK(input.status());
   }
   co_return Status();

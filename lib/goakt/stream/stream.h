@@ -52,6 +52,11 @@ enum class SplitSide : std::uint8_t {
 
 namespace internal {
 
+template <class T>
+struct LentElement {
+  T* address;
+};
+
 template <class S>
 struct IsStream : std::false_type {};
 
@@ -60,7 +65,7 @@ struct IsStream<Stream<T>> : std::true_type {};
 
 template <class T>
 struct StreamPromise : StreamFrame {
-  // The awaiter of `co_yield` for a constant element. It holds a copy of the element, so that the
+  // The awaiter of `co_yield` for a variable. It holds a copy of the element, so that the
   // reader of the stream may modify it or move from it.
   struct Copy : HandOver {
     Copy(StreamFrame* of, const T& original) : HandOver{of}, value(original) {}
@@ -83,7 +88,11 @@ struct StreamPromise : StreamFrame {
     return Stream<T>(*this);
   }
 
-  HandOver yield_value(T& value) noexcept { return lend(std::addressof(value)); }
+  HandOver yield_value(LentElement<T> lent) noexcept { return lend(lent.address); }
+
+  HandOver yield_value(T& value) noexcept requires(!std::is_copy_constructible_v<T>) {
+    return lend(std::addressof(value));
+  }
 
   Copy yield_value(const T& value) { return Copy(this, value); }
 
@@ -141,6 +150,17 @@ using ValueOf = typename WithoutResult<R>::type;
 
 }  // namespace internal
 
+namespace stream {
+
+// `co_yield stream::lend(variable)` yields the variable without a copy. The reader may move from
+// it, so assign it a new value before you use it again.
+template <class T>
+internal::LentElement<T> lend(T& variable) noexcept {
+  return {std::addressof(variable)};
+}
+
+}  // namespace stream
+
 // In the coroutine of a stream, `ReceiveContext& ctx = co_await current_context` returns the
 // context of the handler that reads the stream.
 inline constexpr internal::CurrentContext current_context;
@@ -166,8 +186,8 @@ inline constexpr internal::CurrentContext current_context;
 //
 // To write a source, write a coroutine that returns a Stream. It may await whatever a handler may,
 // and ends with `co_return Status()` or an error. It must take its parameters by value, because it
-// starts after the call has returned. `co_yield variable` lends the variable to the reader, which
-// may move from it; a constant is copied.
+// starts after the call has returned. `co_yield variable` yields a copy, if the type allows that;
+// see stream::lend.
 template <class T>
 class [[nodiscard]] Stream : public StreamBase {
  public:

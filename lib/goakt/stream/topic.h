@@ -59,7 +59,7 @@ Stream<T> subscribed(std::string topic, std::shared_ptr<Outlet<T>> outlet) {
   GOAKT_CO_CHECK(subscriber.start(ctx.system(), std::move(topic),
                                   internal::pushing_to(channel, stream_counters_of(ctx))));
   Stream<T> elements = channel.read();
-  while (T* element = co_await elements.next(ctx)) co_yield *element;
+  while (T* element = co_await elements.next(ctx)) co_yield stream::lend(*element);
   co_return elements.status();
 }
 

@@ -124,6 +124,34 @@ TEST_CASE_FIXTURE(Fixture, "a reader may move from elements, but not from consta
   CHECK(after.size() == 100);
 }
 
+Stream<std::string> growing_text() {
+  std::string text;
+  for (int i = 0; i < 3; ++i) {
+    text += "ab";
+    co_yield text;
+  }
+  co_return Status();
+}
+
+TEST_CASE_FIXTURE(Fixture, "a source keeps the variable that it has yielded") {
+  const auto length = [](std::string text) { return static_cast<int>(text.size()); };
+  CHECK(read(growing_text().map(length)) == Ints{2, 4, 6});
+}
+
+// It claims to be copyable, but a copy does not compile.
+using Boxes = std::vector<std::unique_ptr<int>>;
+
+Stream<Boxes> lent_boxes() {
+  Boxes boxes(2);
+  co_yield stream::lend(boxes);
+  co_return Status();
+}
+
+TEST_CASE_FIXTURE(Fixture, "a variable that is lent is not copied") {
+  const auto count = [](Boxes boxes) { return static_cast<int>(boxes.size()); };
+  CHECK(read(lent_boxes().take(1).map(count)) == Ints{2});
+}
+
 TEST_CASE_FIXTURE(Fixture, "tick and throttle follow the clock of the actor") {
   const TimePoint began = kit.clock().now();
   const auto elapsed = [&](auto) { return static_cast<int>((kit.clock().now() - began) / 1ms); };

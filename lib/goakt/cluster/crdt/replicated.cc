@@ -133,7 +133,7 @@ Stream<std::optional<Value>> Handle::changes(Handle handle) {
     signal->wake_next(changed.waker());
     std::optional<Value> value = handle.read();
     const std::uint64_t hash = value ? value->hash() : 0;
-    if (std::exchange(yielded, hash) != hash) co_yield value;
+    if (std::exchange(yielded, hash) != hash) co_yield stream::lend(value);
     value.reset();
     GOAKT_CO_CHECK(co_await changed);
   }

@@ -81,7 +81,7 @@ Stream<std::optional<T>> changes_as(Stream<std::optional<Value>> changes) {
   while (std::optional<Value>* value = co_await changes.next(ctx)) {
     std::optional<T> typed;
     if (*value) typed.emplace(std::move(**value));
-    co_yield typed;
+    co_yield stream::lend(typed);
   }
   co_return changes.status();
 }

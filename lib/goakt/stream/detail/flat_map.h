@@ -60,7 +60,7 @@ Stream<U> flat_mapped(Stream<T> input, F function, std::optional<std::size_t> ch
   for (std::size_t last_id = kOuter; !open.empty();) {
     GOAKT_CO_TRY(const Selected next, co_await open.next(ctx));
     if (next.id != kOuter && next.element != nullptr) {
-      co_yield next.as<U>();
+      co_yield stream::lend(next.as<U>());
     } else if (next.id != kOuter) {
       if (inners.size() == breadth) open.add(kOuter, input);
       inners.erase(next.id);

@@ -114,7 +114,7 @@ Stream<U> mapped_async(Stream<T> input, std::size_t limit, F function, Ordering 
     }
     Outcome& outcome = *co_await done->next(ctx);
     if (!outcome) co_return unexpected(std::move(outcome).error());
-    if (*outcome) co_yield **outcome;
+    if (*outcome) co_yield stream::lend(**outcome);
     calls.erase(done);
   }
   co_await input.next(ctx);

@@ -83,7 +83,7 @@ Stream<T> output_of(std::shared_ptr<Producer> producer, std::shared_ptr<Outlet<T
   ReceiveContext& ctx = co_await current_context;
   GOAKT_CO_CHECK(producer->start(ctx));
   Stream<T> elements = outlet->channel.read();
-  while (T* element = co_await elements.next(ctx)) co_yield *element;
+  while (T* element = co_await elements.next(ctx)) co_yield stream::lend(*element);
   co_return elements.status();
 }
 

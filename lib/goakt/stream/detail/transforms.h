@@ -24,9 +24,9 @@ Stream<U> mapped(Stream<T> input, F function) {
     auto result = internal::call_with(function, *element, ctx);
     if constexpr (IsResult<decltype(result)>::value) {
       if (!result) co_return unexpected(std::move(result).error());
-      co_yield *result;
+      co_yield stream::lend(*result);
     } else {
-      co_yield result;
+      co_yield stream::lend(result);
     }
   }
   co_return input.status();
@@ -36,7 +36,7 @@ template <class T, class P>
 Stream<T> filtered(Stream<T> input, P predicate) {
   ReceiveContext& ctx = co_await current_context;
   while (T* element = co_await input.next(ctx))
-    if (predicate(std::as_const(*element))) co_yield *element;
+    if (predicate(std::as_const(*element))) co_yield stream::lend(*element);
   co_return input.status();
 }
 
@@ -46,7 +46,7 @@ Stream<S> scanned(Stream<T> input, S state, F function) {
   while (T* element = co_await input.next(ctx)) {
     S result = function(std::move(state), std::move(*element));
     state = result;
-    co_yield result;
+    co_yield stream::lend(result);
   }
   co_return input.status();
 }
@@ -59,7 +59,7 @@ Stream<T> taken(Stream<T> input, std::size_t count) {
     if (element == nullptr) break;
     T kept(std::move(*element));
     if (count == 1) input = Stream<T>();
-    co_yield kept;
+    co_yield stream::lend(kept);
   }
   co_return input.status();
 }
@@ -67,13 +67,13 @@ Stream<T> taken(Stream<T> input, std::size_t count) {
 template <class T, class F>
 Stream<T> recovered(Stream<T> input, F function, std::shared_ptr<Drain> drain) {
   ReceiveContext& ctx = co_await current_context;
-  while (T* element = co_await input.next(ctx)) co_yield *element;
+  while (T* element = co_await input.next(ctx)) co_yield stream::lend(*element);
   Status status = input.status();
   if (status || is_canceled(ctx)) co_return status;
   count_stream_error(ctx);
   Stream<T> fallback = function(std::as_const(status.error()));
   drain->attach(fallback, Drain::Ends::endless_sources);
-  while (T* element = co_await fallback.next(ctx)) co_yield *element;
+  while (T* element = co_await fallback.next(ctx)) co_yield stream::lend(*element);
   co_return fallback.status();
 }
 
@@ -93,7 +93,7 @@ Stream<T> throttled(Stream<T> input, std::size_t count, Duration period) {
       left = count;
     }
     --left;
-    co_yield *element;
+    co_yield stream::lend(*element);
   }
   co_return input.status();
 }
