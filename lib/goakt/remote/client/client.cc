@@ -179,7 +179,7 @@ class Client::Call : public std::enable_shared_from_this<Call> {
   Call(const Call&) = delete;
   Call& operator=(const Call&) = delete;
 
-  ~Call() { finish(fail(ErrorCode::system_shutting_down)); }
+  ~Call() { finish(fail(ErrorCode::request_canceled, "the client was destroyed")); }
 
   void start() {
     if (Status valid = check_call(request_, timeout_); !valid)

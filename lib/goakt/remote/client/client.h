@@ -69,8 +69,7 @@ class GOAKT_API Client {
   // Creates a client, which does not connect yet. Errors: invalid_argument, invalid_timeout,
   // invalid_tls_configuration.
   [[nodiscard]] static Result<std::unique_ptr<Client>> create(const ClientOptions& options);
-  // Open calls fail with system_shutting_down, possibly on this thread; they may have had an
-  // effect.
+  // Open calls fail with request_canceled, possibly on this thread; they may have had an effect.
   ~Client();
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;

@@ -271,8 +271,8 @@ TEST_CASE("open calls fail when their client is destroyed") {
   REQUIRE(client->ask(GrainOf<Sum>("other"), Empty(), kTimeout));
   auto just_begun = ask_sleeper();
   client.reset();
-  CHECK(code_of(sent->wait()) == "system_shutting_down");
-  CHECK(code_of(just_begun->wait()) == "system_shutting_down");
+  CHECK(code_of(sent->wait()) == "request_canceled");
+  CHECK(code_of(just_begun->wait()) == "request_canceled");
 }
 
 TEST_CASE("a client refuses invalid options") {
