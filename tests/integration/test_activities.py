@@ -63,13 +63,18 @@ def test_requests_have_their_body_key_and_trace_and_share_a_connection(node, ser
     assert service.connections == 1
 
 
+def test_a_retry_that_meets_its_running_predecessor_is_retried_again(node, service):
+    assert call(node, "slow", f"{service.url}/running") == "ok"
+    assert len(service.requests) == 3 and len(keys(service.requests)) == 1
+
+
 def test_each_failure_is_retried_or_final_and_has_a_clear_error_without_secrets(node, service):
     base = service.url.replace("://", "://user:hunter2@")
     [unused] = free_ports(1)
     retried = {**{f"{base}/status/{code}": f"the response has status {code}" for code in (408, 429, 500, 503)},
                f"{base}/garbage": "not valid HTTP", f"{base}/closed": f"POST {service.url}: ", f"{base}/endless-interim": "longer than 64 KiB",
                f"http://127.0.0.1:{unused}/": "Failed to connect", f"http://{'x' * 70}.invalid/": "the host name was not resolved"}
-    final = {**{f"{base}/status/{code}": f"POST {service.url}: the response has status {code}" for code in (302, 402, 404)},
+    final = {**{f"{base}/status/{code}": f"POST {service.url}: the response has status {code}" for code in (302, 402, 404, 409)},
              "file:///etc/passwd": "it must begin with http:// or https://", "127.0.0.1/": "the URL of the request is not valid",
              f"{base}/ok HTTP/1.1\r\n": "must be percent-encoded"}
     cases = [(url, {}, text, attempts) for group, attempts in ((retried, ATTEMPTS), (final, 1)) for url, text in group.items()]

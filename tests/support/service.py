@@ -132,6 +132,8 @@ class Service:
             writer.write(response(argument, b"7" if what == "number" else b""))
         elif what == "flaky" and sum(each.key == request.key for each in self.requests) <= 2:
             writer.write(response(503, b""))
+        elif what == "running" and (number := sum(each.key == request.key for each in self.requests)) <= 2:
+            writer.write(response(504 if number == 1 else 409, b""))
         elif what == "refused":
             writer.write(response(422, b'{"error":"closed"}'))
         elif what == "end":

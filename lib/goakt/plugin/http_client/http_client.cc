@@ -26,10 +26,14 @@ namespace {
 
 constexpr int kMaxRedirects = 10;
 
+bool has_request_header(const HttpHeaders& headers, std::string_view name) {
+  const auto has_name = [&](const auto& header) { return equal_ignoring_case(header.first, name); };
+  return std::ranges::any_of(headers, has_name);
+}
+
 // Returns false if the application has set that header itself.
 bool add_default_header(HttpHeaders& headers, std::string_view name, std::string_view value) {
-  const auto has_name = [&](const auto& header) { return equal_ignoring_case(header.first, name); };
-  if (std::ranges::any_of(headers, has_name)) return false;
+  if (has_request_header(headers, name)) return false;
   headers.emplace_back(name, value);
   return true;
 }
@@ -80,6 +84,8 @@ Task<Result<HttpResponse>> transfer_once(ActivityContext& ctx, ReceiveContext& h
     internal::HttpDetails details = http_client::details_of(request, *response);
     response->request = std::move(details.request);
     response->excerpt = std::move(details.body);
+    response->repeats_key =
+        ctx.attempt() > 1 && has_request_header(request.headers, "Idempotency-Key");
   }
   co_return response;
 }

@@ -46,7 +46,9 @@ Status HttpResponse::check_status() const {
   Error error = internal::with_http_details(
       Error::user("http." + code, "the response has status " + code), {request, status, excerpt});
   // 407 comes from a proxy, and says nothing about the request.
-  const bool may_pass = status == 407 || status == 408 || status == 429 || status >= 500;
+  // Services answer 409 while an earlier request with the same key is running, and may succeed.
+  const bool may_pass = status == 407 || status == 408 || status == 429 || status >= 500 ||
+                        (status == 409 && repeats_key);
   return unexpected(may_pass ? retry_after(std::move(error), requested_pause(*this))
                              : final_error(std::move(error)));
 }

@@ -32,13 +32,15 @@ struct GOAKT_API HttpResponse {
   // For a status outside 2xx, the client notes here what check_status() passes on to operators.
   std::string request = {};  // such as "POST https://pay.example:443/charges"
   std::string excerpt = {};  // the beginning of the body, without the secrets of the request
+  // The request has an Idempotency-Key, which an earlier attempt may have sent too.
+  bool repeats_key = false;
 
   // Returns the first header with that name, ignoring case, or an empty string.
   std::string header(std::string_view name) const;
 
   // Succeeds for a status from 200 to 299. Any other is an error with a type name such as
-  // "http.402". The activity is retried only for 407, 408, 429, and 500 and above, and not before
-  // the time in the header Retry-After. Other errors are final.
+  // "http.402". The activity is retried only for 407, 408, 429, 500 and above, and 409 with
+  // `repeats_key`, and not before the time in the header Retry-After. Other errors are final.
   [[nodiscard]] Status check_status() const;
 };
 
