@@ -78,6 +78,9 @@ def check_the_description(setting):
         assert path in by_service and path not in by_user
     assert request(setting.nodes[0], "GET", "/v1/kinds/desk")[1]["exposes"] == ["api.Add", "api.Fail", "api.List", "api.Sample"]
     assert "/v1/grains/fountain/{name}/ask/api.List" in by_user and not any("vault" in path for path in by_service)
+    for api, has_comments in ((setting.user(0, "alice"), False), (setting.service(0), True)):
+        document = api.get("/v1/openapi.json").body.decode()
+        assert [comment in document for comment in ("Adds the amount", "bytes in each item", "grass")] == [has_comments] * 3
     audiences = dict(line.split() for line in setting.nodes[0].ctl("kinds", "--columns", "NAME,AUDIENCE").splitlines())
     assert audiences.items() >= {"vault": "none", "ledger": "services", "desk": "authorized", "fountain": "public"}.items()
 

@@ -1,7 +1,6 @@
 #include "goakt/server/api/json_schema.h"
 
 #include "goakt/base/assert.h"
-#include "goakt/plugin/schema/proto_comments.h"
 
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/descriptor.pb.h>
@@ -30,11 +29,12 @@ Json schema_reference(const std::string& name) {
 }
 
 // Returns a list in Markdown.
-std::string enumerators_of(const google::protobuf::EnumDescriptor& type) {
+std::string enumerators_of(const google::protobuf::EnumDescriptor& type,
+                           const JsonSchemas& schemas) {
   std::string list;
   for (int i = 0; i < type.value_count(); ++i) {
     list.append(i == 0 ? "- `" : "\n- `").append(type.value(i)->name()).append("`");
-    if (const std::string comment = schema::comment_of(*type.value(i)); !comment.empty())
+    if (const std::string comment = schemas.comment_of(*type.value(i)); !comment.empty())
       list.append(": ").append(comment);
   }
   return list;
@@ -72,7 +72,7 @@ Json JsonSchemas::of(const google::protobuf::Descriptor& type) {
     for (int i = 0; i < type.field_count(); ++i) {
       const FieldDescriptor& field = *type.field(i);
       Json property = of_field(field);
-      add_description(property, schema::comment_of(field));
+      add_description(property, comment_of(field));
       if (const auto* group = field.real_containing_oneof())
         add_description(
             property, "At most one field of the group " + std::string(group->name()) + " is set.");
@@ -83,7 +83,7 @@ Json JsonSchemas::of(const google::protobuf::Descriptor& type) {
     entry->second.set("type", "object").set("properties", std::move(properties));
     // It is the default, but not for the generators of Go and Java.
     entry->second.set("additionalProperties", true);
-    add_description(entry->second, schema::comment_of(type));
+    add_description(entry->second, comment_of(type));
     if (!required.is_null()) entry->second.set("required", std::move(required));
   }
   return schema_reference(name);
@@ -94,8 +94,8 @@ Json JsonSchemas::of_enum(const google::protobuf::EnumDescriptor& type) {
   Json names;
   for (int i = 0; i < type.value_count(); ++i) names.push_back(std::string(type.value(i)->name()));
   Json constants = Json().set("type", "string").set("enum", std::move(names));
-  add_description(constants, schema::comment_of(type));
-  add_description(constants, enumerators_of(type));
+  add_description(constants, comment_of(type));
+  add_description(constants, enumerators_of(type, *this));
   components_[std::string(type.full_name())] = std::move(constants);
   // With a reference to the component, generated clients would refuse a new enumerator.
   return Json()

@@ -1,7 +1,9 @@
 #pragma once
 
 #include "goakt/base/formats/json.h"
+#include "goakt/plugin/schema/proto_comments.h"
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <string>
@@ -20,6 +22,17 @@ namespace goakt::api {
 // of a later version. The node nevertheless refuses such fields in requests.
 class JsonSchemas {
  public:
+  // The comments of .proto files are written for developers, so end users do not get them.
+  enum class Comments : std::uint8_t { shown, withheld };
+
+  explicit JsonSchemas(Comments comments) : comments_(comments) {}
+
+  // Returns the comment of a message, a field, an enum or an enumerator, unless it is withheld.
+  template <class Descriptor>
+  std::string comment_of(const Descriptor& described) const {
+    return comments_ == Comments::shown ? schema::comment_of(described) : std::string();
+  }
+
   // Returns a reference to the schema of the type, and adds that and all which it refers to. For a
   // well-known type with a special form, such as Timestamp, returns the schema itself.
   Json of(const google::protobuf::Descriptor& type);
@@ -34,6 +47,7 @@ class JsonSchemas {
   Json of_field(const google::protobuf::FieldDescriptor& field);
   Json of_value(const google::protobuf::FieldDescriptor& field);
 
+  const Comments comments_;
   std::map<std::string, Json, std::less<>> components_;
 };
 

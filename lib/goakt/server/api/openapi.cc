@@ -5,7 +5,6 @@
 #include "goakt/durable/durable.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/plugin/kinds.h"
-#include "goakt/plugin/schema/proto_comments.h"
 #include "goakt/server/api/guard.h"
 #include "goakt/server/api/json_schema.h"
 #include "goakt/server/api/query_operation.h"
@@ -232,7 +231,7 @@ void add_typed_calls(Json& paths, const Kind& kind, const schema::MessageTypes& 
         {kind.name + "_" + (is_unique ? name : type), kind.name,
          "Sends " + type + " to a grain of the kind " + kind.name + ".", *std::move(message),
          is_declared ? *std::move(reply) : Json::object(), !is_declared && !handler.is_streamed,
-         handler.is_streamed, schema::comment_of(*types.find(type))});
+         handler.is_streamed, schemas.comment_of(*types.find(type))});
   }
 }
 
@@ -290,7 +289,8 @@ Json openapi_document(const operations::LocalNode& node, const schema::MessageTy
   if (!request.identity.is_user()) add_webhooks(paths, node.kinds());
   add_untyped_calls(paths, "grain", "/v1/grains/{kind}/{name}");
   if (grant.kinds.empty()) add_untyped_calls(paths, "actor", "/v1/actors/{name}");
-  JsonSchemas schemas;
+  JsonSchemas schemas(request.identity.is_user() ? JsonSchemas::Comments::withheld
+                                                 : JsonSchemas::Comments::shown);
   for (const Kind* kind : node.kinds().all()) {
     if (!grant.allows(kind->name) || !goakt::internal::is_open_to(kind->exposure, request.identity))
       continue;

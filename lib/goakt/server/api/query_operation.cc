@@ -1,6 +1,5 @@
 #include "goakt/server/api/query_operation.h"
 
-#include "goakt/plugin/schema/proto_comments.h"
 #include "goakt/server/common/gateway/query_parameters.h"
 
 #include <google/protobuf/descriptor.h>
@@ -47,7 +46,7 @@ void add_conditions(Json& parameters, const IndexedField& indexed, JsonSchemas& 
   Json equality =
       url_parameter(server::equality_parameter(indexed.path),
                     field.is_repeated() ? Json().set("type", "array").set("items", value) : value);
-  add_description(equality, schema::comment_of(field));
+  add_description(equality, schemas.comment_of(field));
   if (field.is_repeated()) add_description(equality, "The list must have each of these values.");
   parameters.push_back(std::move(equality));
   for (const auto& [suffix, comparison] : server::kComparisonSuffixes)
