@@ -10,8 +10,9 @@ import pytest
 
 from support import build
 from support.api import Api
-from support.node import Node
+from support.node import Node, run_goaktd
 from support.ports import free_ports
+from support.tokens import Issuer
 from support.waiting import DEADLINE, eventually
 
 FOUNTAIN = "/v1/grains/fountain/f"
@@ -131,3 +132,26 @@ def test_goaktctl_prints_the_elements_as_they_arrive(folder):
                 node.kill()
             assert "before the end of the stream" in waiting.communicate(timeout=DEADLINE)[1]
             assert waiting.returncode == OUTCOME_UNKNOWN
+
+
+def test_open_streams_end_when_authorize_refuses_their_caller(folder):
+    issuer, token_file, club = Issuer(folder), f"--admin.token-file={folder}/tokens", "/v1/grains/club/c"
+    token = run_goaktd(token_file, "token", "new", "--role", "caller", "--name", "shop").stdout.strip()
+    with serving(folder, token_file, *issuer.flags) as (_, anonymous), contextlib.ExitStack() as stack:
+        shop, mallory = Api(anonymous.port, token), Api(anonymous.port, issuer.token("mallory"))
+
+        def follow(api, *request):
+            connection = stack.enter_context(contextlib.closing(api.send(*request, headers={"Accept": "text/event-stream"})))
+            events = (event for event in events_of(connection.getresponse()) if event[0] != "heartbeat")
+            assert next(events)[0] is None
+            return events
+
+        assert shop.ask("club/c", "api.Bump").status == 204
+        admitted = follow(shop, "GET", f"{club}/events")
+        banned = [follow(mallory, "GET", f"{club}/events"), follow(mallory, "POST", f"{club}/ask/api.List", {})]
+        assert shop.ask("club/c", "api.Fail").status == 204
+        assert shop.ask("club/c", "api.Bump").status == 204
+        assert next(admitted)[1]["messageType"] == "api.Bump"
+        for events in banned:
+            assert next(events) == ("end", {"type": "end", "reason": "unauthenticated"})
+        assert mallory.get(f"{club}/events").problem() == (403, "forbidden")

@@ -17,6 +17,7 @@
 #include <string_view>
 #include <thread>
 #include <unistd.h>
+#include <vector>
 
 namespace {
 
@@ -233,6 +234,32 @@ class Room final : public goakt::Durable<Count> {
   }
 };
 
+std::atomic<bool> is_club_closed = false;
+
+// Admits end users until a Fail arrives.
+class Club final : public goakt::Durable<Count> {
+  void bump(const Bump& order, goakt::ReceiveContext& ctx) {
+    record(order);
+    ctx.publish("club", order);
+  }
+
+  goakt::Stream<Bump> list(const List&) const {
+    return goakt::stream::merge(goakt::stream::topic<Bump>("club", 16, goakt::Overflow::fail),
+                                goakt::stream::from(std::vector<Bump>(1)));
+  }
+
+  void close(const Fail&) { is_club_closed = true; }
+
+ public:
+  static constexpr std::string_view kind = "club";
+  static constexpr auto handles = goakt::handlers(&Club::bump, &Club::list, &Club::close);
+  static constexpr auto exposes = goakt::messages<Bump, List, Fail>();
+
+  static bool authorize(const goakt::Caller& caller, std::string_view) {
+    return caller.is_service() || !is_club_closed;
+  }
+};
+
 // Serves the service "shop", and end users with the name in their claim "desks".
 bool may_use_desk(const goakt::Caller& caller, std::string_view name) {
   return caller.is_user() ? caller.has_claim("desks", name) : caller.subject() == "token:shop";
@@ -354,6 +381,7 @@ GOAKT_PLUGIN("api", plugin) {
   plugin.grain<Till>();
   plugin.grain<Lobby>();
   plugin.grain<Room>();
+  plugin.grain<Club>();
   plugin.grain<Fountain>();
   plugin.actor<Sink>("api.sink");
   plugin.actor<Parser>("api.parser");

@@ -15,6 +15,7 @@
 #include "goakt/plugin/kinds.h"
 #include "goakt/plugin/schema/message_json.h"
 #include "goakt/plugin/webhook/webhook.h"
+#include "goakt/server/api/guard.h"
 #include "goakt/server/common/gateway/ask_problem.h"
 #include "goakt/server/common/gateway/call.h"
 #include "goakt/server/common/gateway/converter.h"
@@ -183,6 +184,8 @@ struct Calls::Call final : server::MessageCall {
     if (!reply) return exchange.respond(problem(std::move(reply).error()));
     if (!wants_reply) server::discard_stream(*reply, node.system());
     if (!wants_reply || reply->is<Ack>()) return exchange.respond(server::no_content());
+    if (server::has_stream(*reply))
+      keep_authorizing(exchange.request, checked_kind, own_name_of_receiver(exchange.request));
     respond_with(*reply, body, exchange, node);
   }
 
@@ -241,6 +244,7 @@ struct Calls::Call final : server::MessageCall {
         return false;
       return problem(server::problem_of_ask(allowed.error()).disclosed());
     }
+    checked_kind = is_converted ? nullptr : kind;
     // Only the id of a grain determines its kind, and only if this node has that kind. Another
     // datacenter may have other rules for it.
     is_access_unchecked = kind == nullptr || to.grain() == nullptr ||
@@ -255,7 +259,8 @@ struct Calls::Call final : server::MessageCall {
   const operations::LocalNode& node;
   Exchange exchange;
   Quota::Share place;
-  std::shared_ptr<WaitPlaces> wait;  // has the places after begin_wait()
+  std::shared_ptr<WaitPlaces> wait;    // has the places after begin_wait()
+  const Kind* checked_kind = nullptr;  // whose `authorize` has admitted the caller on this node
 };
 
 Calls::Calls(const operations::LocalNode& node, const schema::CurrentTypes& types,

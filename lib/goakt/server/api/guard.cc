@@ -133,4 +133,26 @@ server::EventFilter event_filter_of(const server::Request& request,
   };
 }
 
+void keep_authorizing(server::Request& request, const Kind* kind, std::string_view name) {
+  if (kind == nullptr || kind->exposure == nullptr || kind->exposure->authorize == nullptr) return;
+  goakt::internal::Exposure rules;
+  rules.messages.emplace();
+  rules.authorize = kind->exposure->authorize;
+  // A refusal is final, because the stream may have withheld something in the meantime.
+  request.validity.is_admitted = [rules, caller = request.identity, receiver = std::string(name),
+                                  is_admitted = true]() mutable {
+    is_admitted =
+        is_admitted && goakt::internal::check_caller(&rules, caller, receiver).has_value();
+    return is_admitted;
+  };
+}
+
+void keep_authorizing_reader(server::Request& request, const operations::LocalNode& node) {
+  const bool is_in_path = request.params.contains("kind");
+  if (!is_in_path && !request.has_query("actor")) return;
+  const GrainId grain =
+      is_in_path ? server::addressed_grain(request) : GrainId(request.query_value("actor"));
+  keep_authorizing(request, kind_of_grain(grain, node), grain.name());
+}
+
 }  // namespace goakt::api

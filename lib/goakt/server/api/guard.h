@@ -38,4 +38,10 @@ bool may_query(const Caller& caller, const Kind* kind);
 server::EventFilter event_filter_of(const server::Request& request,
                                     const operations::LocalNode& node);
 
+// Makes the stream that answers the request end as soon as the `authorize` of the kind refuses its
+// caller, as after a ban. `kind` may be null.
+void keep_authorizing(server::Request& request, const Kind* kind, std::string_view name);
+// The same for a request for events. It has no effect on the feed, which has a filter instead.
+void keep_authorizing_reader(server::Request& request, const operations::LocalNode& node);
+
 }  // namespace goakt::api

@@ -239,7 +239,8 @@ void Service::read_feed(Exchange&& exchange) {
           Problem::invalid_argument,
           "\"" + name +
               "\" is not a parameter; use actor, kind, after, last, limit, follow or maxAge"));
-  const server::Request request = exchange.request;
+  server::Request request = exchange.request;
+  keep_authorizing_reader(request, node_.local());
   feed_.serve(
       request,
       [exchange = std::move(exchange)](server::HandlerResult result) mutable {

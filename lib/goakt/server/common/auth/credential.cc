@@ -16,6 +16,7 @@ RevocationToken RevocationTokens::issue(const std::string& text, const Revocatio
 
 bool Validity::holds() const {
   if (revocation_token && revocation_token->expired()) return false;
+  if (is_admitted && !is_admitted()) return false;
   return until == WallTime::max() || SystemClock::instance().wall() < until;
 }
 

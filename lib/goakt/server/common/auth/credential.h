@@ -4,6 +4,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/server/common/auth/role.h"
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -38,8 +39,10 @@ class RevocationTokens {
 struct Validity {
   std::optional<RevocationToken> revocation_token = {};  // empty if nothing can revoke them
   WallTime until = WallTime::max();
+  // If it is set, it tells whether the application still admits the caller. Not thread-safe.
+  std::function<bool()> is_admitted = {};
 
-  // Returns false once they have expired or were revoked. Takes no lock.
+  // Returns false once they have expired or were revoked, or the caller is no longer admitted.
   bool holds() const;
 };
 
