@@ -240,12 +240,13 @@ void measure_indexes(Run& run, std::shared_ptr<storage::Engine> engine) {
 
 GOAKT_BENCHMARK("durable-sqlite", "D1, D2: 1,000 durable actors of 200 bytes; 1,000 asks, or one") {
   const ScratchFolder folder;
-  measure(run, must(storage::open_sqlite(folder.file("state.db"))));
+  measure(run, must(storage::open_sqlite(folder.file("state.db"), {.creates_store = true})));
 }
 
 GOAKT_BENCHMARK("indexes-sqlite", "D3: 1,000 durable actors without indexes, and with two") {
   const ScratchFolder folder;
-  measure_indexes(run, must(storage::open_sqlite(folder.file("state.db"))));
+  measure_indexes(run,
+                  must(storage::open_sqlite(folder.file("state.db"), {.creates_store = true})));
 }
 
 // These workloads exist only if there is a database for them.
@@ -253,10 +254,11 @@ GOAKT_BENCHMARK("indexes-sqlite", "D3: 1,000 durable actors without indexes, and
   static const char* const url = std::getenv("GOAKT_BENCH_POSTGRES");
   if (url == nullptr) return false;
   Registration("durable-postgres", "D1, D2: the same on PostgreSQL", [](Run& run) {
-    measure(run, storage::open_postgres([] { return std::string(url); }));
+    measure(run, storage::open_postgres([] { return std::string(url); }, {.creates_store = true}));
   });
   Registration("indexes-postgres", "D3: the same on PostgreSQL", [](Run& run) {
-    measure_indexes(run, storage::open_postgres([] { return std::string(url); }));
+    measure_indexes(
+        run, storage::open_postgres([] { return std::string(url); }, {.creates_store = true}));
   });
   return true;
 }();

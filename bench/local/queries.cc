@@ -179,7 +179,7 @@ std::vector<std::string> run_on_postgres(PGconn* connection, const std::string& 
 
 GOAKT_BENCHMARK("query-sqlite", "D4: pages of 100 from a million durable grains") {
   const ScratchFolder folder;
-  const auto engine = must(storage::open_sqlite(folder.file("state.db")));
+  const auto engine = must(storage::open_sqlite(folder.file("state.db"), {.creates_store = true}));
   SqliteClient client(folder.file("state.db"));
   // The filling gets a large cache, and the queries the default, as in the engine.
   client("PRAGMA cache_size = -500000");
@@ -196,8 +196,8 @@ GOAKT_BENCHMARK("query-sqlite", "D4: pages of 100 from a million durable grains"
     sql("SET client_min_messages = warning");
     sql("DROP SCHEMA IF EXISTS goakt_query_bench CASCADE");
     sql("SET search_path = goakt_query_bench");
-    const auto engine =
-        storage::open_postgres([] { return std::string(url); }, {}, "goakt_query_bench");
+    const auto engine = storage::open_postgres([] { return std::string(url); },
+                                               {.creates_store = true}, "goakt_query_bench");
     measure(run, {engine, sql, "quote_literal(value)"}, "VACUUM ANALYZE actors, index_entries");
     sql("DROP SCHEMA goakt_query_bench CASCADE");
   });

@@ -97,11 +97,20 @@ TEST_CASE("SQLite: a poll of many messages needs no temporary file") {
 
 TEST_CASE("SQLite: a path without a store is refused") {
   const TestFolder folder;
-  check_error(open_sqlite(folder.path() / "missing/state.db"), ErrorCode::state_unavailable,
-              "No such file or directory");
+  check_error(open_sqlite(folder.path() / "missing/state.db", kPatient),
+              ErrorCode::state_unavailable, "No such file or directory");
   check_error(open_sqlite(folder.write("text", std::string(5000, 'x'))),
               ErrorCode::state_unavailable, "not a database");
   check_error(open_sqlite(folder.path()), ErrorCode::state_unavailable, folder.path().string());
+}
+
+TEST_CASE("SQLite: a store is created only on request") {
+  const TestFolder folder;
+  const std::string path = folder.path() / "state.db";
+  check_error(open_sqlite(path), ErrorCode::state_unavailable, "creates_store");
+  CHECK(!std::filesystem::exists(path));
+  CHECK(open_sqlite(path, {.creates_store = true}).has_value());
+  CHECK(open_sqlite(path).has_value());
 }
 
 TEST_CASE("SQLite: a newer schema version is refused") {

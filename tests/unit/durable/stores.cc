@@ -55,10 +55,15 @@ std::shared_ptr<void> open_session(const std::string& url) {
   return session;
 }
 
+EngineOptions creating(EngineOptions options) {
+  options.creates_store = true;
+  return options;
+}
+
 }  // namespace
 
 std::shared_ptr<Engine> SqliteStore::open(const EngineOptions& options) {
-  return value_of(open_sqlite(path, options));
+  return value_of(open_sqlite(path, creating(options)));
 }
 
 void SqliteStore::pass(std::chrono::seconds time) {
@@ -116,7 +121,7 @@ std::string PostgresStore::url(const std::string& endpoints, const std::string& 
 }
 
 std::shared_ptr<Engine> PostgresStore::open(const EngineOptions& options) {
-  return open_postgres([text = url()] { return text; }, options);
+  return open_postgres([text = url()] { return text; }, creating(options));
 }
 
 void PostgresStore::pass(std::chrono::seconds time) {

@@ -25,7 +25,7 @@ using namespace goakt;
 using namespace goakt::storage;
 
 // For tests in which no request must time out, however busy the machine is.
-inline constexpr EngineOptions kPatient{.timeout = 60s};
+inline constexpr EngineOptions kPatient{.timeout = 60s, .creates_store = true};
 
 template <class Condition>
 bool becomes_true(Condition condition) {

@@ -630,7 +630,7 @@ inline bool is_rejection(const Error& error) {
 // Why a database is refused without EngineOptions::creates_store.
 inline constexpr std::string_view kNoStore =
     "the database has no store; correct the settings state.*, or, if this cluster is new, create "
-    "its store with goaktd state init";
+    "its store with goaktd state init (without a node, with the option creates_store)";
 
 class SharedLeasePass;
 

@@ -24,7 +24,7 @@ struct EngineOptions {
   // The idempotency keys that the load of an actor reads. If it has more, it looks keys up instead.
   std::size_t max_loaded_keys = 100;
   // A database without a store gets one. Otherwise it is refused, because it may be a wrong one.
-  bool creates_store = true;
+  bool creates_store = false;
   // A node sets this, so that the engine refuses a database that lacks acknowledged commits. It
   // must outlive the engine and its connections.
   KnownCommits* known_commits = nullptr;

@@ -12,9 +12,9 @@
 namespace goakt::storage {
 
 // Returns an engine for PostgreSQL 15 or later. Does no I/O: the first connection creates the
-// store in the schema, and the schema itself, if they do not exist (see
-// EngineOptions::creates_store). The name of the schema has at most 63 letters, digits, '-' and
-// '_'.
+// store in the schema, and the schema itself, if they do not exist and
+// EngineOptions::creates_store is set. The name of the schema has at most 63 letters, digits, '-'
+// and '_'.
 //
 // `url` returns a connection string of libpq, in either form. It is called for each new connection,
 // on any thread, so credentials can change. Of several hosts, or addresses of a host, the first

@@ -10,9 +10,9 @@
 
 namespace goakt::storage {
 
-// Opens the store in an SQLite file. If there is none, it is created with mode 0600 (see
-// EngineOptions::creates_store); its directory must exist. Several processes of one machine may
-// share the file.
+// Opens the store in an SQLite file. If there is none, it is created with mode 0600 if
+// EngineOptions::creates_store is set; its directory must exist. Several processes of one machine
+// may share the file.
 //
 // The timeout limits the wait for other writers, but not the time that the disk takes.
 // `log` gets the progress of a migration.
