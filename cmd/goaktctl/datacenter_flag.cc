@@ -21,16 +21,19 @@ constexpr std::string_view kCommandsForAll[] = {
 // These never end, or refer to something that exists in one datacenter only.
 constexpr std::string_view kFlagsForOne[] = {"--watch", "--follow", "--page"};
 
-// The endpoint's own datacenter is included even if its leader has not registered it.
+// The endpoint's own datacenter is included even if its leader has not registered it. Sets
+// `exit` to Exit::partial if others may be missing.
 std::optional<std::vector<Json>> datacenters_to_visit(Session& session, int& exit) {
   const auto list = session.get("/v1/dcs", exit);
   if (!list) return std::nullopt;
   const auto items = list->items("items");
   std::vector<Json> all(items.begin(), items.end());
-  if (std::ranges::any_of(all, [](const Json& dc) { return dc.is_true("stale"); }))
-    session.info("warning: the list of datacenters is stale, and may be incomplete");
   const auto self = session.get("/v1/nodes/self", exit);
   if (!self) return std::nullopt;
+  if (std::ranges::any_of(all, [](const Json& dc) { return dc.is_true("stale"); })) {
+    session.info("warning: the list of datacenters is stale, and may be incomplete");
+    exit = Exit::partial;
+  }
   const std::string own = self->text("dc");
   if (std::ranges::none_of(all, [&](const Json& dc) { return dc.text("id") == own; }))
     all.push_back({{"id", own}, {"state", "unregistered"}});

@@ -117,6 +117,7 @@ def test_stale_records_are_used_and_their_members_are_checked(folder):
         plane.stop()
         eventually("the view is stale", lambda: view(here)["nyc"]["stale"])
         assert names(document(here, "members", "--dc", "nyc")) == ["nyc-0", "nyc-1"]
+        assert all(one["document"] for one in document(here, "members", "--dc", "all", code=10)["items"]), "others may be missing"
         assert "the role viewer only" in here.ctl("cordon", "nyc-1", "--dc", "nyc", code=5), "without trust"
 
         first.send(signal.SIGSTOP)

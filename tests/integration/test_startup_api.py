@@ -23,6 +23,7 @@ def test_a_node_says_that_it_waits_for_other_members(folder):
             assert waits in first.ctl(*words, "--retries", "0", code=6)
         assert "(starting)" in first.ctl("health", "--live", "--node", cluster.id(1), "--retries", "0", code=11), "another node"
         assert waits in first.ctl("wait", "endpoint", "--wait-timeout", "100ms", "--retries", "0", code=8)
+        assert "other members are not included" in first.ctl("events", "--retries", "0", code=10)
         eventually("its log", lambda: "waiting for other members" in first.ctl("logs"))
         with cluster.start(1):
             first.ctl("wait", "endpoint", "-q")
@@ -52,7 +53,7 @@ def test_a_node_whose_discovery_fails_can_be_diagnosed(folder):
         assert str(etcd) in node.ctl("cluster", "discovery", "--jq", '.items[] | select(.state == "failing").lastError')
         itself = json.loads(node.ctl("members", "self", "-o", "json"))
         assert (itself["state"], itself["ready"], itself["leader"]) == ("starting", False, False)
-        for words in (["version"], ["config", "show"], ["events"], ["logs", "--node", itself["name"]]):
+        for words in (["version"], ["config", "show"], ["events", "--node", "self"], ["logs", "--node", itself["name"]]):
             node.ctl(*words, "--retries", "0")
         node.cache_stack_frames()
         bundle = node.try_ctl("debug", "bundle", "-f", str(folder / "bundle"), "--retries", "0", "-o", "json")

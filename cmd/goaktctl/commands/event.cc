@@ -54,15 +54,17 @@ std::vector<Command> event_commands() {
         Query query("/v1/events");
         query.add("type", types).add("actor", actor_or_grain(o->actor));
         if (const auto exit = add_since(session, query, o->since)) return *exit;
-        if (const auto exit = default_to_all_nodes(session, o->nodes, IfStarting::ask_it_alone))
-          return *exit;
-        return print_feed(session,
-                          {.schema = schema_of("event"),
-                           .query = std::move(query),
-                           .limit = o->limit,
-                           .shows_stored = !o->follow || o->limit > 0 || !o->since.empty(),
-                           .follows = o->follow},
-                          o->nodes);
+        const auto scope = default_to_all_nodes(session, o->nodes, IfStarting::ask_it_alone);
+        if (scope && *scope != Exit::partial) return *scope;
+        const int printed =
+            print_feed(session,
+                       {.schema = schema_of("event"),
+                        .query = std::move(query),
+                        .limit = o->limit,
+                        .shows_stored = !o->follow || o->limit > 0 || !o->since.empty(),
+                        .follows = o->follow},
+                       o->nodes);
+        return printed == Exit::ok && scope ? *scope : printed;
       },
       .exits = {Exit::partial},
   }};

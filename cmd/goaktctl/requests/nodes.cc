@@ -16,12 +16,14 @@ std::optional<int> default_to_all_nodes(Session& session, std::vector<std::strin
                                         IfStarting if_starting) {
   if (!nodes.empty() || !session.node().empty()) return std::nullopt;
   const auto cluster = session.client().get("/v1/cluster?fields=node");
-  if (cluster)
+  if (cluster) {
     nodes = {"all"};
-  else if (cluster.error().code == "starting" && if_starting == IfStarting::ask_it_alone)
+  } else if (cluster.error().code == "starting" && if_starting == IfStarting::ask_it_alone) {
     session.info("warning: the node is starting, so other members are not included");
-  else if (cluster.error().code != "not-clustered")
+    return Exit::partial;
+  } else if (cluster.error().code != "not-clustered") {
     return session.report(cluster.error());
+  }
   return std::nullopt;
 }
 

@@ -19,7 +19,8 @@ enum class DefaultNodes : std::uint8_t { all, endpoint };
 // "all"; otherwise it stays empty.
 NodeList several_nodes(std::vector<std::string>& nodes, DefaultNodes otherwise = DefaultNodes::all);
 
-// What a command does if the node of the endpoint cannot reach the members yet.
+// What a command does if the node of the endpoint cannot reach the members yet. With
+// ask_it_alone, it gets Exit::partial, and ends with that code after it has printed its result.
 enum class IfStarting { fail, ask_it_alone };
 
 // Sets `nodes` to all members if the endpoint belongs to a cluster and the user has chosen no node.
