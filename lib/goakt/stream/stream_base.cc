@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -15,12 +16,14 @@ using StreamState = StreamFrame::State;
 
 struct StreamBase::Failure {
   ~Failure() {
-    if (unread)
-      unread->warn("stream failed, and its status was not read", {{"error", error.message()}});
+    if (!unread) return;
+    unread->warn("stream failed, and its status was not read", {{"error", error.message()}});
+    reject_reader(std::move(error));
   }
 
   Error error;
   std::optional<Logger> unread;  // the log of the reader, until it has read the status
+  std::function<void(Error)> reject_reader = {};  // set together with `unread`
 };
 
 StreamBase::StreamBase() noexcept = default;
@@ -106,7 +109,9 @@ void StreamBase::end() {
     frame.status = fail(ErrorCode::request_canceled);
   if (frame.status) return;
   failure_.reset(new Failure{std::move(frame.status).error(), std::nullopt});
-  if (!internal::is_canceled(*frame.context)) failure_->unread = frame.context->log();
+  if (internal::is_canceled(*frame.context)) return;
+  failure_->reject_reader = internal::rejection_at_end(*frame.context);
+  failure_->unread = frame.context->log();
 }
 
 Status StreamBase::check_transferable() const {

@@ -159,8 +159,8 @@ class GOAKT_API StreamBase {
   StreamBase& operator=(StreamBase&& other) noexcept;
   ~StreamBase();
 
-  // Returns the error with which the stream has ended, after next() has returned null. An error
-  // that is never read is logged.
+  // Returns the error with which the stream has ended, after next() has returned null. If the
+  // handler destroys a failed stream without this call, its message is rejected with that error.
   Status status() const;
 
   // Begins to compute the next element, unless that has begun already, and returns true if next()

@@ -293,20 +293,24 @@ struct UnreadFailures final : LogSink {
   int count = 0;
 };
 
-TEST_CASE("a failure is logged only if its status is never read") {
+TEST_CASE("a failure whose status is never read is logged, and rejects the message") {
   const auto log = std::make_shared<UnreadFailures>();
   SystemOptions options;
   options.logger = Logger(log);
   TestKit kit(1, options);
   const auto host = kit.spawn<Host>("host");
   for (const bool reads_status : {true, false}) {
-    kit.ask(host, Script{[&](ReceiveContext& ctx) -> Task<Status> {
-              Stream<int> input = stream::failed<int>(Error(ErrorCode::dead)).take(1);
-              const int* const element = co_await input.next(ctx);
-              CHECK(element == nullptr);
-              if (reads_status) CHECK(!input.status());
-              co_return Status();
-            }});
+    Script script{[&](ReceiveContext& ctx) -> Task<Status> {
+      Stream<int> input = stream::failed<int>(Error(ErrorCode::dead)).take(1);
+      const int* const element = co_await input.next(ctx);
+      CHECK(element == nullptr);
+      if (reads_status) CHECK(!input.status());
+      co_return Status();
+    }};
+    if (reads_status)
+      kit.ask(host, std::move(script));
+    else
+      CHECK(kit.ask_error(host, std::move(script)).is(ErrorCode::dead));
     CHECK(log->count == (reads_status ? 0 : 1));
   }
 }

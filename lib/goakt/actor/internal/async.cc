@@ -70,9 +70,20 @@ void destroy_coroutine(AsyncReceive& receive) {
   while (receive.waits != nullptr) cancel_wait(*receive.waits);
 }
 
+// The first answer counts, so the result of the handler is then dropped.
+void reject_if_failure_was_ignored(AsyncReceive& receive) {
+  if (!receive.ignored || receive.after_start) return;
+  MutexLock lock(receive.ignored->mutex);
+  std::optional<Error> error = std::exchange(receive.ignored->error, std::nullopt);
+  lock.unlock();
+  if (error)
+    reject(receive.ctx, std::move(*error).while_doing("reading a stream without its status()"));
+}
+
 void finish(Cell& cell, AsyncReceive* receive) {
   unlink(cell, *receive);
   try {
+    reject_if_failure_was_ignored(*receive);
     receive->complete(receive->task, receive->ctx);
   } catch (...) {
     Access::error(receive->ctx) = std::make_unique<Error>(

@@ -6,11 +6,13 @@
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/request.h"
 #include "goakt/actor/span.h"
+#include "goakt/base/mutex.h"
 
 #include <atomic>
 #include <coroutine>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 // Coroutine handlers and reentrant requests: what an actor waits for between its turns.
@@ -22,6 +24,13 @@
 namespace goakt::internal {
 
 struct StreamCounters;
+
+// The error of a stream that a handler has destroyed without reading its status. The handler has
+// taken a part of the elements for all of them, so its message is rejected with this error.
+struct IgnoredFailure {
+  Mutex mutex;  // A stream that has ended can be passed to another thread.
+  std::optional<Error> error GOAKT_GUARDED_BY(mutex);
+};
 
 // The state of a coroutine handler that has not finished yet. Only the thread that is running its
 // actor may use it.
@@ -48,8 +57,9 @@ struct AsyncReceive {
   AsyncReceive* previous = nullptr;  // list of the actor's handlers
   AsyncReceive* next = nullptr;
   // For the streams that it reads (stream/runtime/).
-  std::int64_t slice_end = 0;          // see pacer.cc; 0 if their slice has not begun
-  StreamCounters* counters = nullptr;  // set if they belong to a named stream
+  std::int64_t slice_end = 0;               // see pacer.cc; 0 if their slice has not begun
+  StreamCounters* counters = nullptr;       // set if they belong to a named stream
+  std::shared_ptr<IgnoredFailure> ignored;  // set when one of them fails
 };
 
 // Tracks one result that a coroutine handler is awaiting, such as the reply to an ask. It is the

@@ -46,6 +46,15 @@ bool internal::is_canceled(ReceiveContext& ctx) {
   return receive != nullptr && receive->canceled;
 }
 
+std::function<void(Error)> internal::rejection_at_end(ReceiveContext& ctx) {
+  std::shared_ptr<IgnoredFailure>& ignored = ReceiveAccess::async(ctx)->ignored;
+  if (!ignored) ignored = std::make_shared<IgnoredFailure>();
+  return [ignored](Error error) {
+    MutexLock lock(ignored->mutex);
+    ignored->error = std::move(error);
+  };
+}
+
 bool internal::may_wait_for_room() {
   return this_thread.worker == nullptr && this_thread.running == nullptr &&
          thread_role == ThreadRole::application;

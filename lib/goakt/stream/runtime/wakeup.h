@@ -7,6 +7,7 @@
 
 #include <coroutine>
 #include <cstdint>
+#include <functional>
 #include <vector>
 
 namespace goakt {
@@ -90,6 +91,10 @@ namespace internal {
 
 // Returns true if the handler's actor is stopping, so that all its waits fail.
 GOAKT_API bool is_canceled(ReceiveContext& ctx);
+
+// Returns a function that makes the coroutine handler of `ctx` end with an error instead of its
+// result. Any thread may call it, and after the end of the handler it has no effect.
+std::function<void(Error)> rejection_at_end(ReceiveContext& ctx);
 
 // Returns true if the calling thread may wait for room, as for Overflow::block of a mailbox.
 GOAKT_API bool may_wait_for_room();
