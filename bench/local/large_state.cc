@@ -71,7 +71,8 @@ void measure_large_reads(Run& run, ActorSystem& system, std::string_view kind,
 GOAKT_BENCHMARK("durable-read-100k", "one read at a time of a durable state of 100 KB, on SQLite") {
   const ScratchFolder folder;
   SystemOptions options;
-  options.state.engine = must(storage::open_sqlite(folder.file("state.db")));
+  options.state.engine =
+      must(storage::open_sqlite(folder.file("state.db"), {.creates_store = true}));
   const auto system = start_system(std::move(options));
   must(system->register_grain<LargeReader>());
   must(system->register_grain<CachedLargeReader>());
