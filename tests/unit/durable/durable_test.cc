@@ -513,8 +513,9 @@ TEST_CASE_FIXTURE(Fixture, "a write through an earlier reference is stored after
 TEST_CASE_FIXTURE(Fixture, "large durable messages arrive without waiting for a poll") {
   const auto sender = start();
   const std::string large(storage::kMaxFetchedBytes / 4, 'x');
-  StringValue padded = text_of("x");
-  padded.GetReflection()->MutableUnknownFields(&padded)->AddLengthDelimited(9, large);
+  // The field is encoded twice, and the receiver gets only the second value.
+  StringValue padded = text_of(large);
+  padded.GetReflection()->MutableUnknownFields(&padded)->AddLengthDelimited(1, "x");
   for (int i = 0; i < 9; ++i)
     kit.ask(sender, script([&](Journal& self, ReceiveContext&) { self.send<Diary>("b", padded); }));
   start<Diary>("b");

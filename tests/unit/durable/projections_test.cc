@@ -6,6 +6,8 @@
 #include "goakt/durable/storage/stable_id.h"
 #include "goakt/durable/storage/storage_client.h"
 
+#include <google/protobuf/unknown_field_set.h>
+
 #include <cstdint>
 #include <optional>
 #include <stdexcept>
@@ -252,6 +254,17 @@ TEST_CASE_FIXTURE(Following, "an operator cannot remove the position and keep th
   record_texts({"b"});
   kit.catch_up<Digest>();
   CHECK(text() == "putb");
+}
+
+TEST_CASE_FIXTURE(Following, "a projection stops at an event with a field that it does not know") {
+  auto extended = text_of("b");
+  extended.GetReflection()->MutableUnknownFields(&extended)->AddVarint(2, 1);
+  record_texts({"a"});
+  record(extended);
+  CHECK_THROWS_WITH_AS(kit.catch_up<Digest>(), doctest::Contains("marks its number as reserved"),
+                       TestFailure);
+  CHECK(text() == "a");
+  CHECK(status().next() == 2);
 }
 
 TEST_CASE_FIXTURE(Following, "an actor cannot use the names of the runtime's reminders") {

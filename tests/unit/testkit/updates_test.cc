@@ -1,4 +1,8 @@
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/durable/activities/activity.h"
+#include "goakt/durable/storage/storage_client.h"
+#include "goakt/durable/transactions/state_access.h"
+#include "goakt/goakt.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/testkit/cluster/process.h"
 #include "goakt/testkit/cluster/test_cluster.h"
@@ -7,6 +11,7 @@
 #include <google/protobuf/unknown_field_set.h>
 #include <google/protobuf/wrappers.pb.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -233,6 +238,72 @@ TEST_CASE("a reminder of an earlier version is upgraded") {
     cluster.advance(15s);
     CHECK(append(cluster, 0, kDiary, "") == "1?");
   });
+}
+
+struct Echo {
+  static constexpr std::string_view kind = "echo";
+
+  Result<Word> run(const Word& m, goakt::ActivityContext&) { return m; }
+};
+
+// Stores work for itself, which has a field of another version if the Digit is not 0.
+class Scribe final : public goakt::Durable<Word> {
+  Word word(const Word& m) {
+    if (!m.value().empty()) change().mutable_value()->append(m.value());
+    return state();
+  }
+
+  Word plan(const Digit& field) {
+    const auto with_field = [&](const char* text) {
+      Word one = wrap<Word>(text);
+      if (field.value() != 0)
+        one.GetReflection()->MutableUnknownFields(&one)->AddVarint(field.value(), 1);
+      return one;
+    };
+    send<Scribe>("a", with_field("m"));
+    remind(this, with_field("r"), 5s, "reminder");
+    start<Echo>(this, "activity", with_field("a"));
+    return state();
+  }
+
+  void accepted(const goakt::ActivityAccepted&) { word(wrap<Word>("?")); }
+
+  void failed(const goakt::ActivityFailed&) { word(wrap<Word>("!")); }
+
+ public:
+  static constexpr std::string_view kind = "scribe";
+  static constexpr auto handles =
+      goakt::handlers(&Scribe::word, &Scribe::plan, &Scribe::accepted, &Scribe::failed);
+};
+
+template <bool kHasActivity>
+void scribes(goakt::Plugin& plugin) {
+  plugin.grain<Scribe>();
+  if (kHasActivity) plugin.activity<Echo>();
+}
+
+TEST_CASE("stored work with a field that no member knows is kept, and not handled without it") {
+  for (const int field : {0, 2}) {
+    const GrainId scribe("scribe", "a");
+    // The activity cannot begin before the replacement, so the new node has to read its row.
+    TestCluster cluster(1, {.nodes = 1}, scribes<false>);
+    cluster.node(0).allow_failures();
+    cluster.node(0).ask<Word>(scribe, wrap<Digit>(field));
+    cluster.replace(0, {"2", scribes<true>});
+    cluster.node(0).allow_failures();
+    cluster.advance(1min);
+    std::string handled = append(cluster, 0, scribe, "");
+    std::ranges::sort(handled);
+    CHECK(handled == (field == 0 ? "amr" : ""));
+
+    const auto database =
+        goakt::state_client(cluster.node(0).system())->options().engine->connect();
+    const auto waiting = database->list_messages({.id = "scribe/a"});
+    REQUIRE(waiting.has_value());
+    CHECK(waiting->size() == (field == 0 ? 0U : 3U));
+    for (const goakt::storage::MessageRow& row : *waiting)
+      CHECK(row.error.find("marks its number as reserved") != std::string::npos);
+  }
 }
 
 TEST_CASE("after a rollback, an upgraded state is refused and kept") {

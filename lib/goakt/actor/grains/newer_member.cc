@@ -75,6 +75,17 @@ bool has_unknown_fields(const Message& message) {
   return has_new_fields(*static_cast<const google::protobuf::Message*>(value));
 }
 
+Status check_stored_fields(const Message& message) {
+  const WireCodec* const codec = message.type().codec;
+  if (message.is<UnknownMessage>() || codec == nullptr || codec->as_protobuf == nullptr ||
+      !has_unknown_fields(message))
+    return {};
+  return fail(ErrorCode::invalid_message,
+              "the stored " + std::string(message.type_name()) +
+                  " has a field or an enumerator that this version does not know; deploy a version "
+                  "that has it, or that marks its number as reserved");
+}
+
 Status check_newer_member_is_ready(const Cell& grain, std::string_view type) {
   GrainDirectory* const directory = grain.system->ports.grains.get();
   if (directory != nullptr && directory->has_ready_newer_member(grain_kind_of(grain).factory.kind,

@@ -20,6 +20,9 @@ bool has_newer_member(const Cell& grain, std::string_view type);
 bool is_for_newer_member(const Cell& grain, const Message& message);
 // Returns true if a protobuf message has fields or enumerators that this node does not know.
 bool has_unknown_fields(const Message& message);
+// Error: invalid_message, if the message has such fields. Stored work must then wait for a version
+// that knows them, because its sender cannot learn that they were ignored.
+Status check_stored_fields(const Message& message);
 
 // Error: overloaded, if the newer members that handle the type cannot take the grain now. It must
 // then stay, because it would be refused there or handed back.

@@ -221,6 +221,9 @@ Status GrainActivities::on_due(const storage::DueMessage& due, storage::MessageB
   if (!entry) return unexpected(std::move(entry).error());
 
   StoredActivity& stored = (*entry)->stored;
+  if (const Result<Message> request =
+          Message::parse((*entry)->kind->factory()->request->name, stored.request().value()))
+    GOAKT_CHECK(check_stored_fields(*request));
   if (stored.running()) stored.set_interruptions(stored.interruptions() + 1);
   stored.set_running(false);
   if (stored.interruptions() < kMaxInterruptions || (*entry)->kind->options().attempts == 0) {

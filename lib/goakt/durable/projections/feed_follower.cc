@@ -147,8 +147,9 @@ Message FeedFollower::next_event(storage::Transaction& changes) {
       stop_at_event(value.error(), changes);
       return {};
     }
-    if (const Status passes = *value ? Status() : check_can_pass_over(row.event.type); !passes) {
-      stop_at_event(passes.error(), changes);
+    const Status known = *value ? check_stored_fields(*value) : check_can_pass_over(row.event.type);
+    if (!known) {
+      stop_at_event(known.error(), changes);
       return {};
     }
     if (const FollowedType* const followed = *value ? find_type(value->type().name) : nullptr)

@@ -1,5 +1,6 @@
 #include "goakt/durable/transactions/due_messages.h"
 
+#include "goakt/actor/grains/newer_member.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/failed_attempt.h"
@@ -80,13 +81,18 @@ DueMessages::Next DueMessages::take() {
   if (has_unstored_outcome()) return take_outcome();
   if (!grain_.activation->has_message()) return take_event();
   storage::DueMessage due = grain_.activation->take_message();
-  const auto read = [this](storage::MessageBody body) { return read_stored(std::move(body)); };
+  const auto read = [this](storage::MessageBody body) -> Result<Message> {
+    GOAKT_TRY(Message message, read_stored(std::move(body)));
+    if (message) GOAKT_CHECK(check_stored_fields(message));
+    return message;
+  };
   const auto read_run = [&](storage::MessageBody body) -> Result<Message> {
     GOAKT_CHECK(Reminders::begin_run(*grain_.cell.system->facade, grain_.kind.name, due, body));
     return read(std::move(body));
   };
   const auto read_activity = [&](storage::MessageBody body) -> Result<Message> {
-    if (!work::Activity::is_unfinished(body.message)) return read(std::move(body));
+    // An outcome can be the response of another service, which may add fields at any time.
+    if (!work::Activity::is_unfinished(body.message)) return read_stored(std::move(body));
     return use_activities().on_due(due, std::move(body)).map([] { return Message(); });
   };
   return std::visit(storage::Overloaded{
