@@ -318,6 +318,29 @@ TEST_CASE("a node with another cluster protocol does not start, and never become
   CHECK(a.count("joined 127.0.0.1:2") == 0);
 }
 
+TEST_CASE("a node of another datacenter, or of none, does not start, and never becomes a member") {
+  auto first = node_options(1);
+  first.node.goaktd->datacenter = "fra";
+  TestNode a(std::move(first));
+  REQUIRE(a.error() == "");
+  const auto joining = [&](std::uint16_t number, const char* datacenter) {
+    auto options = node_options(number);
+    options.node.goaktd->datacenter = datacenter;
+    options.seeds = {a.gossip_address()};
+    return options;
+  };
+  const TestNode b(joining(2, "nyc"));
+  CHECK(b.error().starts_with(
+      "the node 127.0.0.1:1 has the datacenter fra, but 127.0.0.1:2 has the datacenter nyc"));
+  const TestNode c(joining(3, ""));
+  CHECK(c.error().starts_with(
+      "the node 127.0.0.1:1 has the datacenter fra, but 127.0.0.1:3 has no datacenter"));
+  const TestNode d(joining(4, "fra"));
+  CHECK(d.error() == "");
+  CHECK(a.eventually_has("joined 127.0.0.1:4"));
+  CHECK(a.count("joined 127.0.0.1:2") + a.count("joined 127.0.0.1:3") == 0);
+}
+
 TEST_CASE("a Go member accepts any cluster protocol, but does not unite two of them") {
   auto go = node_options(1);
   go.node.goaktd.reset();

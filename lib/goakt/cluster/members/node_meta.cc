@@ -44,6 +44,7 @@ std::string NodeMeta::to_json() const {
     if (!goaktd->store.empty()) json += ",\"store\":" + quoted(goaktd->store);
     if (goaktd->has_replicator) json += ",\"data\":1";
     if (goaktd->is_forwarded) json += ",\"nat\":1";
+    if (!goaktd->datacenter.empty()) json += ",\"dc\":" + quoted(goaktd->datacenter);
     if (!name.empty()) json += ",\"node\":" + quoted(name);
     if (!zone.empty()) json += ",\"zone\":" + quoted(zone);
     json += "}";
@@ -63,8 +64,9 @@ std::optional<NodeMeta> NodeMeta::parse(std::string_view text) {
   for (const Json& role : json.items("Roles"))
     if (role.is_string()) meta.roles.push_back(role.text());
   if (const Json* mark = json.find("Goaktd"); mark != nullptr && mark->is_object()) {
-    meta.goaktd = Mark{port_of(*mark, "v"), port_of(*mark, "admin"), text_of(*mark, "store"),
-                       port_of(*mark, "data") != 0, port_of(*mark, "nat") != 0};
+    meta.goaktd =
+        Mark{port_of(*mark, "v"),         port_of(*mark, "admin"),    text_of(*mark, "store"),
+             port_of(*mark, "data") != 0, port_of(*mark, "nat") != 0, text_of(*mark, "dc")};
     if (std::string name = text_of(*mark, "node"); names::is_node_name(name))
       meta.name = std::move(name);
     if (std::string zone = text_of(*mark, "zone"); names::is_node_name(zone))

@@ -32,6 +32,8 @@ struct GOAKT_INTERNAL_API NodeMeta {
     bool has_replicator = false;
     // Other members reach the node through NAT or published ports.
     bool is_forwarded = false;
+    // The id of its datacenter, if it has one. Nodes with different ids refuse each other.
+    std::string datacenter = {};
 
     bool operator==(const Mark&) const = default;
   };

@@ -16,6 +16,7 @@
 #include "goakt/net/own_ports.h"
 #include "goakt/net/port_check.h"
 #include "goakt/node/cluster_services.h"
+#include "goakt/node/internal/datacenter_setup.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
 #include "goakt/node/lease_keeper.h"
@@ -114,7 +115,8 @@ cluster::NodeMeta describe_node(const config::Settings& settings, std::string ho
   meta.goaktd =
       cluster::NodeMeta::Mark{.admin_port = admin_port(settings),
                               .has_replicator = settings.get(config::kReplicationEnabled),
-                              .is_forwarded = !settings.get(config::kRemotingAdvertise).empty()};
+                              .is_forwarded = !settings.get(config::kRemotingAdvertise).empty(),
+                              .datacenter = datacenter_id(settings)};
   return meta;
 }
 

@@ -18,6 +18,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <utility>
 
 namespace goakt::cluster {
@@ -57,17 +58,45 @@ Result<std::string> encode_record(const std::string& id, std::int64_t birthdate,
   if (bytes.size() <= gossip::kMaxMeta) return bytes;
   return unexpected(
       Error(ErrorCode::invalid_argument,
-            "the names of the node, its zone, the system and the roles are too long for gossip: "
+            "the names of the node, its zone and datacenter, the system and the roles are too long "
+            "for gossip: "
             "the node's metadata has " +
                 std::to_string(bytes.size()) + " bytes, the maximum is " +
                 std::to_string(gossip::kMaxMeta))
           .with_hint("use fewer or shorter roles, or a shorter node.name or node.zone"));
 }
 
-Status refused_start(const std::string& reason) {
-  return unexpected(Error(ErrorCode::cluster_quorum, reason)
-                        .with_hint("these releases cannot be rolled: stop all nodes, and start "
-                                   "them with the same release"));
+// Why two nodes cannot share a cluster. The other node logs the reason too.
+struct MemberMismatch {
+  std::string log_message = {};
+  std::string reason = {};
+  std::string remedy = {};
+};
+
+std::optional<MemberMismatch> find_mismatch(const std::string& own_id, const NodeMeta::Mark& own,
+                                            const std::string& id, const NodeMeta::Mark& other) {
+  const auto differs = [&](const std::string& theirs, const std::string& ours) {
+    return "the node " + id + " has " + theirs + ", but " + own_id + " has " + ours +
+           ", so they cannot share a cluster";
+  };
+  if (other.protocol != own.protocol)
+    return MemberMismatch{
+        "a node of another release is refused",
+        differs("the cluster protocol " + std::to_string(other.protocol),
+                std::to_string(own.protocol)),
+        "these releases cannot be rolled: stop all nodes, and start them with the same release"};
+  if (other.datacenter == own.datacenter) return std::nullopt;
+  const auto datacenter_of = [](const NodeMeta::Mark& mark) -> std::string {
+    return mark.datacenter.empty() ? "no datacenter" : "the datacenter " + mark.datacenter;
+  };
+  return MemberMismatch{"a node of another datacenter is refused",
+                        differs(datacenter_of(other), datacenter_of(own)),
+                        "give each datacenter its own seeds, discovery.nats.subject or server for "
+                        "discovery; to change the datacenter of a cluster, stop all of its nodes"};
+}
+
+Status refused_start(const MemberMismatch& mismatch) {
+  return unexpected(Error(ErrorCode::cluster_quorum, mismatch.reason).with_hint(mismatch.remedy));
 }
 
 std::int64_t nanoseconds(WallTime time) {
@@ -181,7 +210,7 @@ class Membership::Impl {
   CondVar changed_;
   LinkStatus link_status_ GOAKT_GUARDED_BY(mutex_);
   // Why another node was last refused, and whether that has ended the start of this one.
-  std::string refusal_ GOAKT_GUARDED_BY(mutex_);
+  MemberMismatch refusal_ GOAKT_GUARDED_BY(mutex_);
   bool is_start_refused_ GOAKT_GUARDED_BY(mutex_) = false;
   bool may_start_ GOAKT_GUARDED_BY(mutex_) = !options_.needs_permission;
   // The last result of missing_majority().
@@ -243,14 +272,13 @@ Status Membership::Impl::check_member(const std::string& id, std::string_view me
   const auto record = dmap::MemberRecord::decode(meta);
   const auto other = record ? NodeMeta::parse(record->meta) : std::nullopt;
   const auto& own = options_.node.goaktd;
-  if (!own || !other || !other->goaktd || other->goaktd->protocol == own->protocol) return {};
-  // The other node logs this text too.
-  const std::string reason = "the node " + id + " has the cluster protocol " +
-                             std::to_string(other->goaktd->protocol) + ", but " + id_ + " has " +
-                             std::to_string(own->protocol) + ", so they cannot share a cluster";
+  if (!own || !other || !other->goaktd) return {};
+  const auto mismatch = find_mismatch(id_, *own, id, *other->goaktd);
+  if (!mismatch) return {};
+  const std::string& reason = mismatch->reason;
   MutexLock lock(mutex_);
-  if (std::exchange(refusal_, reason) != reason)
-    options_.log.warn("a node of another release is refused", {{"error", reason}});
+  if (std::exchange(refusal_, *mismatch).reason != reason)
+    options_.log.warn(mismatch->log_message, {{"error", reason}});
   if (!has_searched_) is_start_refused_ = true;
   update_search();
   changed_.notify_all();
@@ -315,7 +343,7 @@ void Membership::Impl::on_link_status(const LinkStatus& status) {
 }
 
 std::string Membership::Impl::find_obstacle() const {
-  if (is_start_refused_) return refusal_;
+  if (is_start_refused_) return refusal_.reason;
   if (!link_status_.isolation.empty()) return link_status_.isolation;
   return has_searched_ || has_running_peer() ? std::string() : link_status_.awaited;
 }

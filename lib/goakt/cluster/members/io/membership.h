@@ -128,8 +128,9 @@ class GOAKT_INTERNAL_API Membership {
   // cluster_quorum (not enough members within `timeout`, or broken links to them), that of
   // check_protocol(), system_shutting_down (cancelled).
   [[nodiscard]] Status join(Duration timeout);
-  // Fails with cluster_quorum if the first search has met a node with another cluster protocol.
-  // This node must not start then, because it would run the actors of that cluster a second time.
+  // Fails with cluster_quorum if the first search has met a node with another cluster protocol or
+  // datacenter. This node must not start then, because it would run the actors of that cluster a
+  // second time.
   [[nodiscard]] Status check_protocol() const;
   // Calls open() and join().
   [[nodiscard]] static Result<std::unique_ptr<Membership>> start(MembershipOptions options,

@@ -374,13 +374,6 @@ void inspect_datacenters(MemberInspection& in) {
     in.add(FindingKind::datacenter_evacuation, id,
            id + " is evacuated to " + known.successor +
                ", which is evacuated too or does not respond");
-  const auto is_of_another = [&](const cluster::MemberStatus& member) {
-    return !member.datacenter.empty() && member.datacenter != id;
-  };
-  if (in.view.any_peer(is_of_another))
-    in.add(
-        FindingKind::datacenter, id,
-        "this cluster has members of other datacenters; give each its own seeds, and restart them");
   if (const auto missing = in.node.datacenters()->missing_replicas())
     in.add(FindingKind::control_plane_replicas, missing->subject, missing->detail);
   if (known.is_stale) {
