@@ -58,6 +58,8 @@ bool is_of_kubernetes_service(const std::string& name, const Sources& sources) {
 std::string nearest_variable(const std::string& name, const std::vector<std::string>& known) {
   if (std::string near = nearest(name, known); !near.empty()) return near;
   for (const std::string& one : known)
+    if (std::string near = nearest(name, {one + "_FILE"}); !near.empty()) return near;
+  for (const std::string& one : known)
     for (const std::string& candidate : {one, one + "_FILE"})
       if (name.ends_with(candidate.substr(candidate.find('_')))) return candidate;
   return {};
@@ -248,7 +250,8 @@ class Loader {
   }
 
   // An unknown variable causes only a warning, because the environment is shared with other
-  // programs and versions.
+  // programs and versions. That of a misspelt setting was meant for this program, which would
+  // otherwise run with the default, such as a new SQLite file instead of the database.
   void find_unknown_variables() {
     std::vector<std::string> known;
     for (const Key& key : sources_.keys) known.push_back(environment_name(key.name));
@@ -258,7 +261,8 @@ class Loader {
           known, [&](const std::string& one) { return name == one || name == one + "_FILE"; });
       if (is_known || is_of_kubernetes_service(name, sources_)) continue;
       const std::string near = nearest_variable(name, known);
-      settings_.warnings_.push_back(
+      auto& diagnostics = near.empty() || sources_.permissive ? settings_.warnings_ : errors_;
+      diagnostics.push_back(
           {name, "unknown variable" + (near.empty() ? "" : "; did you mean " + near + "?")});
     }
   }

@@ -218,12 +218,21 @@ TEST_CASE("a variable may name a file with the value, but not if the value itsel
 TEST_CASE("an unknown variable is a warning, unless Kubernetes has set it for a service") {
   const auto settings = Settings::load(
       Sources{.environment = with({}),
-              .variables = {"GOAKTD_SYSTEM_NMAE", "GOAKTD_SERVICE_HOST", "GOAKTD_PORT",
+              .variables = {"GOAKTD_NO_SUCH_THING", "GOAKTD_SERVICE_HOST", "GOAKTD_PORT",
                             "GOAKTD_API_SERVICE_HOST", "GOAKTD_API_PORT_80_TCP_ADDR",
                             "GOAKTD_CONFIG", "HOME"}});
   REQUIRE(settings);
   REQUIRE(settings->warnings().size() == 1);
-  CHECK(settings->warnings().front().location == "GOAKTD_SYSTEM_NMAE");
+  CHECK(settings->warnings().front().location == "GOAKTD_NO_SUCH_THING");
+}
+
+TEST_CASE("a misspelt variable is an error, unless unknown settings are permitted") {
+  for (const std::string suffix : {"", "_FILE"}) {
+    Sources sources{.environment = with({}), .variables = {"GOAKTD_STATE_POSTGRES_ULR" + suffix}};
+    has(problems_of(sources), "did you mean GOAKTD_STATE_POSTGRES_URL" + suffix + "?");
+    sources.permissive = true;
+    CHECK(Settings::load(sources).has_value());
+  }
 }
 
 TEST_CASE("combinations of values that are invalid are reported with their location") {

@@ -395,7 +395,7 @@ const Grammar& grammar() {
       },
       {
           {"--config", "settings file (default: $GOAKTD_CONFIG or /etc/goaktd/goaktd.toml)"},
-          {"--config-permissive", "report unknown settings in files as warnings"},
+          {"--config-permissive", "report unknown settings in files and variables as warnings"},
           {"--cluster", "join a cluster; short for --cluster.enabled true"},
           {"--database", "PostgreSQL database; short for --state.postgres.url"},
           {"--dev", "run as node N of several on this machine, with admin port 4258 + 100 N"},
