@@ -17,6 +17,7 @@
 #include <cstring>
 #include <filesystem>
 #include <iterator>
+#include <sstream>
 #include <string_view>
 #include <unistd.h>
 
@@ -244,13 +245,53 @@ void check_datacenter(const Settings& settings, Checks& checks) {
   checks.spans(kDatacenterTtl, 3, kDatacenterHeartbeat);
 }
 
+// A bare HOST:PORT means plain text, which nobody has then chosen for the credentials.
+void require_schemes(const Settings& settings, KeyRef key, const std::vector<std::string>& servers,
+                     std::string_view secure, std::string_view plain, Checks& checks) {
+  if (!topology_of(settings).is_cluster || settings.get(kRemotingInsecure)) return;
+  for (const std::string& server : servers) {
+    if (server.find_first_of("/@") != std::string::npos) continue;
+    if (const auto address = parse_host_port(server); address && !is_loopback(address->host))
+      return checks.report(key,
+                           "an address of another machine needs a scheme if the node has "
+                           "credentials or certificates for it: " +
+                               std::string(secure) + " for TLS, or " + std::string(plain) +
+                               " to send everything in plain text");
+  }
+}
+
+void check_etcd_schemes(const Settings& settings, KeyRef key, const EtcdConnection& etcd,
+                        Checks& checks) {
+  if (!etcd.password.empty() || !etcd.ca_file.empty() || !etcd.cert_file.empty())
+    require_schemes(settings, key, etcd.endpoints, "https://", "http://", checks);
+}
+
+void check_server_schemes(const Settings& settings, Checks& checks) {
+  const auto is_set = [&](KeyRef key) { return !settings.text(key).empty(); };
+  check_etcd_schemes(settings, kEtcdEndpoints, etcd_connection(settings), checks);
+  if (is_set(kDiscoveryConsulToken) || is_set(kDiscoveryConsulTlsCa) ||
+      is_set(kDiscoveryConsulTlsCert)) {
+    std::vector<std::string> agents;
+    std::istringstream list(settings.get(kDiscoveryConsulAddress));
+    for (std::string agent; std::getline(list >> std::ws, agent, ',');) agents.push_back(agent);
+    require_schemes(settings, kDiscoveryConsulAddress, agents, "https://", "http://", checks);
+  }
+  // The client of NATS insists on TLS as soon as it has a file for that.
+  if ((is_set(kNatsPassword) || is_set(kNatsToken)) && !is_set(kNatsTlsCa) && !is_set(kNatsTlsCert))
+    require_schemes(settings, kNatsServers, settings.get(kNatsServers), "tls://", "nats://",
+                    checks);
+}
+
 void check_etcd_tables(const Settings& settings, bool check_files, Checks& checks) {
   for (const auto key : {kDiscoveryEtcdConnection, kDatacenterEtcdConnection}) {
     if (settings.text(key).empty()) continue;
     const auto table = parse_etcd_connection(settings.text(key));
-    if (!table)
+    if (!table) {
       checks.report(key, table.error().message());
-    else if (check_files)
+      continue;
+    }
+    check_etcd_schemes(settings, key, *table, checks);
+    if (check_files)
       for (const std::string& path : {table->ca_file, table->cert_file, table->key_file})
         checks.readable(key, path);
   }
@@ -326,6 +367,7 @@ std::vector<Diagnostic> find_errors(const Settings& settings, bool check_files,
   check_remoting(settings, checks);
   check_advertised(settings, checks);
   check_cluster(settings, checks);
+  check_server_schemes(settings, checks);
   check_etcd_tables(settings, check_files, checks);
   if (check_files) check_named_files(settings, checks);
   return checks.take();

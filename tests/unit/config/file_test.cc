@@ -235,6 +235,26 @@ TEST_CASE("a misspelt variable is an error, unless unknown settings are permitte
   }
 }
 
+TEST_CASE("credentials reach another machine in plain text only if its address says so") {
+  const auto errors_of = [](const char* key, const std::string& servers, const char* secret) {
+    return problems_of({.flags = {{"cluster.enabled", "true"}, {key, servers}, {secret, "s3cret"}},
+                        .environment = with({})});
+  };
+  const auto check = [&](const char* key, const char* secret, const std::string& plain) {
+    has(errors_of(key, "127.0.0.1:1,server.example:1", secret),
+        "or " + plain + " to send everything in plain text");
+    CHECK(errors_of(key, "127.0.0.1:1," + plain + "server.example:1", secret) == "none");
+    CHECK(errors_of(key, "server.example:1", "node.name") == "none");
+  };
+  check("etcd.endpoints", "etcd.password", "http://");
+  check("discovery.consul.address", "discovery.consul.token", "http://");
+  check("nats.servers", "nats.password", "nats://");
+  check("nats.servers", "nats.token", "nats://");
+  has(errors_of("discovery.etcd.connection",
+                R"({"endpoints":["server.example:1"],"username":"u","password":"p"})", "node.name"),
+      "needs a scheme");
+}
+
 TEST_CASE("combinations of values that are invalid are reported with their location") {
   const auto errors_of = [](Settings::KeyValues flags) {
     return problems_of({.flags = std::move(flags), .environment = with({})});
@@ -460,7 +480,7 @@ TEST_CASE("a reload does not send the password of another etcd to that of the st
   const auto load = [](const char* store, const char* endpoint, const char* password) {
     return Settings::load(Sources{.flags = {{"cluster.enabled", "true"},
                                             {"cluster.store", store},
-                                            {"etcd.endpoints", endpoint},
+                                            {"etcd.endpoints", std::string("https://") + endpoint},
                                             {"etcd.password", password}}});
   };
   const auto password_after_reload = [&](const char* store, const char* endpoint) {
