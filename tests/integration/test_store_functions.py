@@ -10,7 +10,8 @@ from support.waiting import DEADLINE, becomes, eventually
 
 CALLER = "(SELECT ARRAY[store::text, '', layout::text] FROM goakt.meta)"
 # The receiver k/1 has no row.
-ADD_DEAD_LETTER = "INSERT INTO goakt.messages (id, number, body, due, attempts, dead) VALUES ('k/1', 7, '', now(), 1, true)"
+ADD_DEAD_LETTER = ("INSERT INTO goakt.messages (id, number, body, due, attempts, dead) "
+                   "VALUES ('k/1', setval('goakt.messages_number_seq', 7), '', now(), 1, true)")
 RETRY = f"SELECT goakt.retry_message({CALLER}, 'k/1', 7)"
 
 

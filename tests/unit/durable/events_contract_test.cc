@@ -284,6 +284,18 @@ ON_EACH_ENGINE("one request reads many histories, up to its size") {
   CHECK(value_of(std::move(pages[4])).events.size() == 1);
 }
 
+TEST_CASE("postgres: a store with messages but without their sequence is refused until setval()") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  const auto db = store.connect();
+  Writer(*db, "a/1").commit({{Effect::Op::send, "a/2", 0, "-"}});
+  store.sql("ALTER SEQUENCE goakt.messages_number_seq RESTART");  // as on a logical replica
+  const std::string_view ids[] = {"a/2"};
+  check_error(store.connect()->load(ids), ErrorCode::state_unavailable, "setval()");
+  store.sql("SELECT setval('goakt.messages_number_seq', max(number)) FROM goakt.messages");
+  CHECK(store.connect()->load(ids).has_value());
+}
+
 TEST_CASE("postgres: the feed neither waits for an event that commits late, nor misses it") {
   if (!PostgresStore::is_installed()) return;
   PostgresStore store;

@@ -51,7 +51,7 @@ BEGIN
   IF (mark.history = current_history() AND pg_snapshot_xmax(mark.seen) <= pg_snapshot_xmax(pg_current_snapshot()))
     IS NOT TRUE
   THEN
-    PERFORM check_event_sequence();  -- Behind a pooler, a session outlasts its server.
+    PERFORM check_sequences();  -- Behind a pooler, a session outlasts its server.
     mark := first_bookmark();
   END IF;
   mark.wake_ups := ARRAY(

@@ -4,9 +4,12 @@ BEGIN
   SELECT * INTO STRICT progress FROM feed_progress ORDER BY step DESC LIMIT 1;
 END $$ LANGUAGE plpgsql;
 
--- Fails if new events would get serial numbers that the feed has passed, and so would never be published.
-CREATE FUNCTION check_event_sequence() RETURNS void STABLE AS $$ BEGIN
-  IF (current_feed_progress()).next_serial > coalesce(pg_sequence_last_value('events_serial_seq'), 0) + 1 THEN
+-- Fails if new events would get serial numbers that the feed has passed, and so would never be published,
+-- or if new messages would get the first numbers again, and so overtake those that wait.
+CREATE FUNCTION check_sequences() RETURNS void STABLE AS $$ BEGIN
+  IF (current_feed_progress()).next_serial > coalesce(pg_sequence_last_value('events_serial_seq'), 0) + 1
+    OR (pg_sequence_last_value('messages_number_seq') IS NULL AND EXISTS (SELECT FROM messages))
+  THEN
     RAISE object_not_in_prerequisite_state USING MESSAGE =
       'the sequences of the store are behind its tables, as on a logical replica; advance them with setval()';
   END IF;

@@ -68,7 +68,7 @@ END $$ LANGUAGE plpgsql;
 -- Each new session calls this, which adds the checks that are too expensive for each request.
 CREATE FUNCTION guard_session(caller text[]) RETURNS void STABLE AS $$ BEGIN
   PERFORM guard(caller);
-  PERFORM check_event_sequence();
+  PERFORM check_sequences();
 END $$ LANGUAGE plpgsql;
 
 -- Refuses the nodes of schema version 1, which call this for each new connection.
