@@ -283,6 +283,17 @@ def test_a_member_on_the_losing_side_of_a_split_is_skipped(folder):
         crash(oldest)
 
 
+@pytest.mark.slow
+def test_a_node_that_finds_the_members_of_another_datacenter_does_not_start(folder):
+    with contextlib.ExitStack() as stack:
+        site = Site(folder, stack, stack.enter_context(NatsPlane(folder)), "fra", 2, *LONG_LEASES)
+        member = site.start(0)
+        stranger = site.launch(1, "--datacenter.name=nyc")
+        stranger.ends(75)
+        assert "has the datacenter fra, but" in stranger.stderr() and "its own seeds" in stranger.stderr()
+        assert list(members(member)) == [site.id(0)]
+
+
 def test_a_second_cluster_with_the_same_id_reports_it_and_yields(folder):
     with contextlib.ExitStack() as stack:
         plane = stack.enter_context(NatsPlane(folder))
