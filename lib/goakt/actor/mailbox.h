@@ -34,7 +34,8 @@ class GOAKT_API MailboxQueue {
 };
 
 // The type of an actor's mailbox: its order, its capacity and its overflow policy. A bounded
-// mailbox limits the backlog:
+// mailbox limits the backlog. An unbounded one is full only if it takes too much memory
+// (MemoryLimits::refuse_percent).
 //
 //   goakt::SpawnOptions options{.mailbox = goakt::Mailbox::bounded(1'024, goakt::Overflow::fail)};
 //

@@ -106,8 +106,9 @@ struct MemoryLimits {
   // At this percentage of the limit and above, idle grains are deactivated, the least recently used
   // first. If zero, they never are.
   int evict_percent = 80;
-  // At this percentage and above, activations go to other members, or fail with `overloaded`. If
-  // zero, they never do.
+  // At this percentage and above, activations go to other members, or fail with `overloaded`. Once
+  // half of the limit is in use, an unbounded mailbox or a stash may take only as much as is free
+  // below this percentage, and is then full. If zero, nothing is refused.
   int refuse_percent = 90;
   // If set, spawned actors are also stopped at evict_percent and above, in the order of this
   // policy.

@@ -201,7 +201,7 @@ class GOAKT_API Pid {
 
   // Sends a message without waiting for a reply. The message is a value, a Message, or a function
   // that fills one in place; tell<M>(args...) constructs an M in place. Errors: dead,
-  // invalid_message (empty Message), mailbox_full (depends on the mailbox), and those of remoting
+  // invalid_message (empty Message), mailbox_full (see Mailbox), and those of remoting
   // for an actor on another node.
   template <class M>
   Status tell(M&& message) const {

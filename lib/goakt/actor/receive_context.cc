@@ -362,6 +362,9 @@ void ReceiveContext::stash() {
     return err(Error(ErrorCode::stash_buffer_not_set));
   }
   if (envelope_ == nullptr || (outcome_ & Access::kTaken) != 0) return;
+  // Senders are not refused instead, because one of them has the message that ends the stashing.
+  if (!cell_of(*this).system->backlogs.admits(x->stash.size(), *envelope_))
+    return reject(internal::BacklogGuard::refusal());
   if (async_ != nullptr) {
     // A coroutine may use its message after it has been unstashed. Stash a copy, which takes over
     // the ask.

@@ -519,7 +519,8 @@ class GOAKT_API ReceiveContext {
   // Restores the handlers before the last become_stacked(). Calls err() if there are none.
   void unbecome_stacked();
   // Moves this message to the stash, to be handled after unstash(). Requires
-  // SpawnOptions::stashing.
+  // SpawnOptions::stashing. If the stash takes too much memory (MemoryLimits::refuse_percent), it
+  // rejects the message with mailbox_full instead.
   void stash();
   // Appends the oldest stashed message to the mailbox. Calls err() if the stash is empty.
   void unstash();

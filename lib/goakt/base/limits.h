@@ -16,6 +16,7 @@
   X(dead_letters, evicted) \
   X(dead_letter_receivers, evicted) \
   X(subscriber_events, evicted) \
+  X(backlog_memory, refused) \
   X(open_asks, refused) \
   X(router_messages, refused) \
   X(forwarders, evicted) \

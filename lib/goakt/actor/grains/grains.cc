@@ -136,7 +136,6 @@ Status Grains::add_kind(GrainFactory factory) {
   owned_kinds_->indexes = std::move(index_set);
   first_kind_.store(owned_kinds_.get(), std::memory_order_release);
   system_.hooks.notify(&Feature::on_grain_kind, kinds());
-  system_.evictor.watch_memory();
   return {};
 }
 
@@ -232,7 +231,7 @@ Status Grains::route(const GrainId& id, Message message, Refused then, bool uses
                !admitted) {
       lock.unlock();
       return refused(std::move(admitted).error());
-    } else if (at_limit(Limit::grain_messages, !has_room_to_wait(shard, id))) {
+    } else if (at_limit(Limit::grain_messages, !has_room_to_wait(shard, id, message))) {
       lock.unlock();
       return refused(
           Error(ErrorCode::mailbox_full).with_hint("too many messages are waiting for grains"));
@@ -357,12 +356,15 @@ LookupBacklog& Grains::backlog_of(const GrainId& id) {
   return kind != nullptr ? kind->backlog : foreign_backlog_;
 }
 
-bool Grains::has_room_to_wait(Shard& shard, const GrainId& id) {
+bool Grains::has_room_to_wait(Shard& shard, const GrainId& id, const Message& message) {
   const std::size_t waiting = waiting_;
-  if (waiting < kMaxWaiting) return true;
   const auto queue = shard.queues.find(id);
-  const bool is_short = queue == shard.queues.end() || queue->second.messages.size() < kShortQueue;
-  return is_short && waiting < kMaxWaiting + kReservedWaiting && backlog_of(id).empty();
+  const std::size_t length = queue == shard.queues.end() ? 0 : queue->second.messages.size();
+  // The queues of a kind with a backlog of lookups count as one.
+  const bool has_backlog = !backlog_of(id).empty();
+  if (!system_.backlogs.admits(has_backlog ? waiting : length, *message.get())) return false;
+  return waiting < kMaxWaiting ||
+         (length < kShortQueue && waiting < kMaxWaiting + kReservedWaiting && !has_backlog);
 }
 
 void Grains::begin_to_locate(const GrainId& id, LookupBacklog& backlog) {

@@ -127,7 +127,8 @@ class Grains final : public GrainHooks {
   // If `locates_here`, a lookup that is due may begin on the calling thread.
   void resume(const GrainId& id, bool locates_here = false);
   LookupBacklog& backlog_of(const GrainId& id);
-  bool has_room_to_wait(Shard& shard, const GrainId& id) GOAKT_REQUIRES(shard.mutex);
+  bool has_room_to_wait(Shard& shard, const GrainId& id, const Message& message)
+      GOAKT_REQUIRES(shard.mutex);
   // Requires a place in the backlog, which it passes on when the lookup has ended. A kind may be
   // registered meanwhile, so backlog_of() could return another one.
   void begin_to_locate(const GrainId& id, LookupBacklog& backlog);

@@ -90,10 +90,12 @@ bool matches(const DeadLetter& letter, const DeadLetterQuery& query) {
          letter.reason.find(query.reason) != std::string::npos;
 }
 
-bool is_too_large(const Message& message) {
+bool is_too_large(const System& system, const Message& message) {
   const MessageType& type = message.type();
   if (type.size > DeadLetters::kMaxBody) return true;
-  if (type.codec == nullptr && !message.is<UnknownMessage>()) return false;
+  // A C++ value may own any amount of memory, which a refused flood must not fill after all.
+  if (type.codec == nullptr && !message.is<UnknownMessage>())
+    return type.destroy != nullptr && system.backlogs.is_strict();
   const auto bytes = message.serialize();
   return !bytes || bytes->size() > DeadLetters::kMaxBody;
 }
@@ -180,7 +182,7 @@ void dead_letter(System& system, std::string receiver, Envelope* message, std::s
   if (then != Refused::dead_letter) message->origin = static_cast<std::uint64_t>(OriginKind::slot);
   auto kept = std::make_shared<Message>(message);
   letter.type = kept->type_name();
-  if (is_too_large(*kept)) kept = std::make_shared<Message>(Message::make<NoMessage>());
+  if (is_too_large(system, *kept)) kept = std::make_shared<Message>(Message::make<NoMessage>());
   letter.message = std::move(kept);
   letter.send_time = system.clock.wall();
   letter.reason = reason;

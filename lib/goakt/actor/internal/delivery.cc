@@ -28,8 +28,16 @@ Status refuse(const Pid& to, Envelope* message, Error error, Refused then) {
   return unexpected(std::move(error));
 }
 
+[[gnu::noinline]] Status refuse_for_memory(const Pid& to, Envelope* message, Refused then) {
+  return refuse(to, message, BacklogGuard::refusal(), then);
+}
+
+// A sender that can wait for memory has called has_memory_for() itself.
+enum class MemoryCheck : std::uint8_t { due, passed };
+
 // Delivers control messages, and messages for remote actors and for forwarders.
-Status deliver_specially(const Pid& to, std::uint32_t flags, Envelope* message, Refused then) {
+Status deliver_specially(const Pid& to, std::uint32_t flags, Envelope* message, Refused then,
+                         MemoryCheck memory) {
   Cell& cell = *PidAccess::cell(to);
   const std::uint32_t generation = PidAccess::generation(to);
   if ((flags & kRemote) != 0 && cell.is(generation))
@@ -40,7 +48,9 @@ Status deliver_specially(const Pid& to, std::uint32_t flags, Envelope* message, 
     // A lane would schedule the forwarder on the workers. It may still have earlier messages of
     // this thread, which kDirectTell would let this one overtake.
     cell.system->dispatcher.normal().flush_lane();
-    if (Status sent = enqueue(cell, generation, message); !sent)
+    if (memory == MemoryCheck::due && !has_memory_for(cell, *message))
+      return refuse_for_memory(to, message, then);
+    if (Status sent = enqueue_admitted(cell, generation, message); !sent)
       return refuse(to, message, std::move(sent).error(), then);
     return {};
   }
@@ -53,13 +63,16 @@ Status deliver_specially(const Pid& to, std::uint32_t flags, Envelope* message, 
   return {};
 }
 
-[[gnu::always_inline]] inline Status deliver_now(const Pid& to, Envelope* message, Refused then) {
+[[gnu::always_inline]] inline Status deliver_now(const Pid& to, Envelope* message, Refused then,
+                                                 MemoryCheck memory) {
   Cell* cell = PidAccess::cell(to);
   const std::uint32_t generation = PidAccess::generation(to);
   const std::uint32_t flags = cell->flags.load(std::memory_order_acquire);
   if (GOAKT_UNLIKELY((flags & (kAcceptMask | kMoved)) != kRunning || !cell->is(generation) ||
                      message->type->is_control))
-    return deliver_specially(to, flags, message, then);
+    return deliver_specially(to, flags, message, then, memory);
+  if (memory == MemoryCheck::due && GOAKT_UNLIKELY(!has_memory_for(*cell, *message)))
+    return refuse_for_memory(to, message, then);
   if (this_thread.worker == nullptr && (flags & kDirectTell) == 0) {
     WorkerPool& pool = cell->system->dispatcher.normal();
     if (SubmissionLane* lane = pool.lane()) {
@@ -77,26 +90,41 @@ Status deliver_specially(const Pid& to, std::uint32_t flags, Envelope* message, 
   } else if ((flags & kAdmission) == 0 && enqueue_if_idle(*cell, generation, message)) {
     return {};
   }
-  if (Status sent = enqueue(*cell, generation, message); GOAKT_UNLIKELY(!sent))
+  if (Status sent = enqueue_admitted(*cell, generation, message); GOAKT_UNLIKELY(!sent))
     return refuse(to, message, std::move(sent).error(), then);
   return {};
 }
 
 [[gnu::always_inline]] inline Status deliver_or(const Pid& to, Envelope* message, Refused then) {
   const auto now = [&]() __attribute__((always_inline)) {
-    return deliver_now(to, message, then);
+    return deliver_now(to, message, then, MemoryCheck::due);
   };
   return emit(now, [&to, message] { return Outgoing{to, Message(message)}; });
 }
 
+// Returns true if the sender can wait for the mailbox of the target, whatever its policy is.
+bool may_wait_for(const Pid& to, const Message& message) {
+  const Cell* cell = PidAccess::cell(to);
+  return cell != nullptr && cell->accepts(PidAccess::generation(to)) &&
+         !message.type().is_control && !is_gated();
+}
+
+// Requires may_wait_for(). Takes the message unless it returns false.
+Result<bool> deliver_if_memory(const Pid& to, Message& message, Reservation& place, Refused then) {
+  const Cell& cell = *PidAccess::cell(to);
+  if (!has_memory_for(cell, *message.get())) {
+    cell.system->backlogs.prepare_wait(place, to);
+    return false;
+  }
+  GOAKT_CHECK(deliver_now(to, message.release(), then, MemoryCheck::passed));
+  return true;
+}
+
 // Returns true if the message would wait for room while the target's mailbox is full.
 bool may_block(const Pid& to, const Message& message) {
-  const Cell* cell = PidAccess::cell(to);
-  const CellExtension* x = cell != nullptr && cell->accepts(PidAccess::generation(to))
-                               ? extension_or_null(*cell)
-                               : nullptr;
-  return x != nullptr && x->admission != nullptr && x->admission->overflow == Overflow::block &&
-         !message.type().is_control && !is_gated();
+  const CellExtension* x =
+      may_wait_for(to, message) ? extension_or_null(*PidAccess::cell(to)) : nullptr;
+  return x != nullptr && x->admission != nullptr && x->admission->overflow == Overflow::block;
 }
 
 // Requires may_block(). Takes the message only if it returns true.
@@ -202,6 +230,7 @@ void deliver_held(System& system, const Pid& to, Message message) {
 
 Result<bool> deliver_if_room(const Pid& to, Message& message, Reservation& place) {
   if (may_block(to, message)) return enqueue_if_room(to, message, place);
+  if (may_wait_for(to, message)) return deliver_if_memory(to, message, place, Refused::destroyed);
   GOAKT_CHECK(deliver(to, message.release()));
   return true;
 }
@@ -213,6 +242,8 @@ bool deliver_if_room_or_dead_letter(System& system, const Pid& to, Message& mess
     sent = deliver_early(to, message).map([] { return true; });
   else if (may_block(to, message))
     sent = enqueue_if_room(to, message, place);
+  else if (may_wait_for(to, message))
+    sent = deliver_if_memory(to, message, place, Refused::dead_letter);
   else
     deliver_or_dead_letter(system, to, message.release());
   if (sent) return *sent;

@@ -34,7 +34,8 @@ class System;
 Status deliver(const Pid& to, Envelope* message);
 
 // As deliver(), for senders that must not block: returns false if the target has a full mailbox
-// that blocks its senders. The message is then unchanged, and `place` can wait for room.
+// that blocks its senders, or a backlog that takes too much memory (backlog_guard.h). The message
+// is then unchanged, and `place` can wait for room.
 Result<bool> deliver_if_room(const Pid& to, Message& message, Reservation& place);
 
 // As deliver(), but a message that the target does not accept becomes a dead letter, and an ask

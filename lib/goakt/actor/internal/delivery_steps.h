@@ -30,14 +30,27 @@ inline Status push_to_inbox(Cell& cell, std::uint32_t generation, Envelope* mess
   return fail(ErrorCode::dead);
 }
 
-// Delivers a message to an actor that accepts messages: takes a place in a bounded mailbox first.
-inline Status enqueue(Cell& cell, std::uint32_t generation, Envelope* message) {
+// Returns false if the backlog of a local actor takes too much memory. Call it once per message.
+[[gnu::always_inline]] inline bool has_memory_for(const Cell& cell, const Envelope& message) {
+  BacklogGuard& guard = cell.system->backlogs;
+  return GOAKT_LIKELY(--this_thread.until_backlog_check > 0 && !guard.is_strict()) ||
+         guard.admits(cell, message);
+}
+
+// As enqueue(), after has_memory_for().
+inline Status enqueue_admitted(Cell& cell, std::uint32_t generation, Envelope* message) {
   if (GOAKT_UNLIKELY(cell.has(kAdmission))) {
     bool accepted;
     GOAKT_CHECK(reserve_room(cell, generation, message, accepted));
     if (!accepted) return {};  // the overflow policy made it a dead letter
   }
   return push_to_inbox(cell, generation, message);
+}
+
+// Delivers a message to an actor that accepts messages: takes a place in a bounded mailbox first.
+inline Status enqueue(Cell& cell, std::uint32_t generation, Envelope* message) {
+  if (GOAKT_UNLIKELY(!has_memory_for(cell, *message))) return unexpected(BacklogGuard::refusal());
+  return enqueue_admitted(cell, generation, message);
 }
 
 // If the actor is idle, schedules it with this message, which bypasses the inbox.

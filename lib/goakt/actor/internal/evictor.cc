@@ -27,6 +27,10 @@ constexpr Duration kMaxMemoryPause = std::chrono::seconds(3);
 constexpr std::uint64_t kFatalPercent = 95;
 // Reading the resident size takes about as long as one activation.
 constexpr std::uint32_t kActivationsPerReading = 64;
+// No process gets new pages faster than this.
+constexpr std::uint64_t kMaxGrowthPerMs = std::uint64_t{16} << 20;
+// A short queue is accepted even if the memory is exhausted, so that other actors keep working.
+constexpr std::uint64_t kMinBacklogAllowance = std::uint64_t{64} << 10;
 
 // Reads the resident size after each `step`, which is cheap. Calls `round` when that has reached
 // `size`, or when `latest` has passed.
@@ -45,15 +49,20 @@ void await_growth(System& system, Duration step, TimePoint latest, std::uint64_t
 void Evictor::start() {
   is_running_ = true;
   const SystemOptions& options = system_.options;
-  if (options.memory.actor_policy) watch_memory();
   if (options.eviction || options.memory.actor_policy)
     run_after(options.eviction_interval, &Evictor::check_actors);
-}
-
-void Evictor::watch_memory() {
   // The memory of the process must not influence a deterministic test.
   if (system_.dispatcher.seeded() && !system_.options.memory_usage_percent) return;
-  if (!is_watching_memory_.exchange(true)) run_after(kCloseMemoryInterval, &Evictor::check_memory);
+  is_watching_memory_ = true;
+  read_limit();
+  run_after(kCloseMemoryInterval, &Evictor::check_memory);
+}
+
+void Evictor::read_limit() {
+  const std::uint64_t room = memory::limit();
+  const std::uint64_t configured = system_.options.memory.limit;
+  fatal_size_ = room / 100 * kFatalPercent;
+  limit_ = configured != 0 ? std::min(configured, room) : room;
 }
 
 void Evictor::run_after(Duration delay, void (Evictor::*round)()) {
@@ -80,16 +89,15 @@ void Evictor::check_actors() {
 void Evictor::check_memory() {
   const SystemOptions& options = system_.options;
   const TimePoint begin = system_.clock.now();
-  const std::uint64_t room = memory::limit();
-  const std::uint64_t limit =
-      options.memory.limit != 0 ? std::min(options.memory.limit, room) : room;
-  const std::uint64_t fatal_size = room / 100 * kFatalPercent;
+  read_limit();
+  const std::uint64_t limit = limit_;
+  const std::uint64_t fatal_size = fatal_size_;
   const std::uint64_t in_use = measure_memory(limit, fatal_size);
-  limit_ = limit;
   in_use_ = in_use;
   const MemoryLevel level = level_at(in_use, limit);
   const MemoryLevel before = level_.exchange(level);
   set_ceiling(limit, fatal_size);
+  system_.backlogs.on_measured(level == MemoryLevel::exhausted);
   if (level > before)
     options.logger.warn(level == MemoryLevel::exhausted
                             ? "memory is exhausted; no grains are activated"
@@ -120,6 +128,29 @@ void Evictor::note_activation() {
     is_at_ceiling_ = true;
 }
 
+std::uint64_t Evictor::backlog_allowance() {
+  const auto percent = static_cast<std::uint64_t>(system_.options.memory.refuse_percent);
+  const std::uint64_t limit = limit_;
+  if (percent == 0 || limit == 0) return kNoAllowanceNeeded;
+  if (!system_.options.memory_usage_percent) note_growth(limit);
+  const std::uint64_t in_use = in_use_;
+  const std::uint64_t exhausted = limit / 100 * percent;
+  if (in_use < std::min(limit / 2, exhausted)) return kNoAllowanceNeeded;
+  if (in_use >= fatal_size_) return 0;
+  return std::max(exhausted - std::min(in_use, exhausted), kMinBacklogAllowance);
+}
+
+void Evictor::note_growth(std::uint64_t limit) {
+  const std::int64_t now = system_.now_ms();
+  std::int64_t due = next_reading_ms_;
+  if (now < due || !next_reading_ms_.compare_exchange_strong(due, now + 1)) return;
+  const std::uint64_t resident = memory::anonymous();
+  // As in measure_memory(), all resident memory counts while the process grows.
+  if (resident >= settled_size_ + limit / 100) in_use_ = resident;
+  const std::uint64_t until_half = limit / 2 - std::min(resident, limit / 2);
+  next_reading_ms_ = now + 1 + static_cast<std::int64_t>(until_half / kMaxGrowthPerMs);
+}
+
 std::uint64_t Evictor::measure_memory(std::uint64_t limit, std::uint64_t fatal_size) {
   if (const auto& percent = system_.options.memory_usage_percent)
     return limit / 100 * static_cast<std::uint64_t>(std::max(percent(), 0));
@@ -132,7 +163,7 @@ std::uint64_t Evictor::measure_memory(std::uint64_t limit, std::uint64_t fatal_s
   // just below the limit that the kernel enforces, there is no room to find that out.
   if (resident >= settled_size_ + limit / 100 || resident >= fatal_size)
     return settled_size_ = resident;
-  settled_size_ = std::min(settled_size_, resident);
+  settled_size_ = std::min(settled_size_.load(), resident);
   const std::uint64_t allocated = memory::allocated();
   const std::uint64_t pooled = pool::free_bytes() + system_.cells.free_bytes(sizeof(CellExtension));
   return allocated - std::min(pooled, allocated);

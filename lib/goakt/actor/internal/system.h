@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/backlog_guard.h"
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/cell/cell_store.h"
@@ -144,6 +145,7 @@ class System {
   Timers timers;
   Passivator passivator;
   Evictor evictor;
+  BacklogGuard backlogs{*this};
   EventStream events;
   DeadLetters dead_letters;
   Hooks hooks;

@@ -80,12 +80,13 @@ class Gate;
 // The thread-local state of the runtime, such as the thread's Worker and the actor that it is
 // currently running.
 struct ThreadState {
-  Worker* worker = nullptr;      // null outside the pools
-  Cell* running = nullptr;       // the actor whose turn this thread runs
-  Gate* gate = nullptr;          // takes the output of the code that runs (output.h)
-  bool gone = false;             // that actor has ended during the turn: its cell is not ours now
-  bool ends_turn = false;        // a control task has asked to leave the rest to a later turn
-  std::uint64_t lane_owner = 0;  // id of the pool that `lane` belongs to
+  Worker* worker = nullptr;  // null outside the pools
+  Cell* running = nullptr;   // the actor whose turn this thread runs
+  Gate* gate = nullptr;      // takes the output of the code that runs (output.h)
+  bool gone = false;         // that actor has ended during the turn: its cell is not ours now
+  bool ends_turn = false;    // a control task has asked to leave the rest to a later turn
+  std::int32_t until_backlog_check = 0;  // messages until the next one that BacklogGuard sees
+  std::uint64_t lane_owner = 0;          // id of the pool that `lane` belongs to
   SubmissionLane* lane = nullptr;
   const MessageType* handling = nullptr;  // what `running` is handling; null in control tasks
   bool has_signal_stack = false;
