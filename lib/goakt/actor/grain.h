@@ -57,7 +57,7 @@ struct GrainOptions {
   // disables it.
   CoarseTimespan deactivate_after = std::chrono::minutes(2);
   // The limit of active grains of this kind on one node. Above it, the least recently used grains
-  // are deactivated.
+  // are deactivated, if they are idle.
   std::size_t max_active = 1'000'000;
   // Where a grain is activated. `local` chooses the node that receives its first message, or a
   // random node if that one cannot run the grain. A saturated node yields the grains that
@@ -66,8 +66,8 @@ struct GrainOptions {
   // If true, a grain whose node fails, stops or is drained is activated on another node without
   // waiting for a message.
   bool eager = false;
-  // If true, a grain that has timers does not count as idle. Otherwise its deactivation cancels
-  // them.
+  // If true, a grain that has repeated timers does not count as idle. Otherwise its deactivation
+  // cancels them. A grain that waits for a one-shot timer is never idle.
   bool timers_keep_alive = false;
   // An activation fails if pre_start_async or the load of the state takes longer than this.
   Timespan activation_timeout = std::chrono::seconds(30);

@@ -21,6 +21,8 @@ namespace {
 
 constexpr std::size_t kEvictedFraction = 16;
 constexpr auto kTrimInterval = std::chrono::milliseconds(20);
+// Grains that wait for timers can exceed the limit for hours, and each round reads all of them.
+constexpr auto kTrimIntervalForTimers = std::chrono::seconds(1);
 // A grain that is in constant use would be activated again at once, which frees no memory.
 constexpr auto kMinIdleForMemory = std::chrono::seconds(1);
 
@@ -40,6 +42,10 @@ class GrainCensus {
         continue;
       }
       ++staying;
+      if (has_one_shot_timer(*cell)) {
+        ++with_timer;
+        continue;
+      }
       const auto activity = cell->last_activity_ms.load(std::memory_order_relaxed) - now;
       if (cell->inbox.seems_idle() && cell->depth() == 0 &&
           !cell->has(kStarting | kRestarting | kPassivationPaused) &&
@@ -57,15 +63,15 @@ class GrainCensus {
     idle_.erase(end, idle_.end());
     for (const Candidate& oldest : idle_)
       post(oldest.grain, [](Cell& cell) {
-        if (!has_open_work(cell))
-          return request_deactivation(pid_of(cell), cell.system->options.ask_timeout);
+        if (!has_open_work(cell)) return deactivate_in_turn(cell, cell.system->options.ask_timeout);
         // It only looked idle. The next round chooses another one.
         cell.last_activity_ms.store(cell.system->now_ms(), std::memory_order_relaxed);
       });
   }
 
   std::size_t staying = 0;
-  std::size_t leaving = 0;  // those whose deactivation has begun
+  std::size_t with_timer = 0;  // those of them that a one-shot timer keeps active
+  std::size_t leaving = 0;     // those whose deactivation has begun
 
  private:
   struct Candidate {
@@ -77,13 +83,16 @@ class GrainCensus {
   std::vector<Candidate> idle_;
 };
 
-void trim_kind(const GrainKind& kind) {
+// Returns the time until the next round.
+Duration trim_kind(const GrainKind& kind) {
   GrainCensus census;
   census.add(kind, {});
   const std::size_t limit = kind.factory.options.max_active;
-  if (!at_limit(Limit::active_grains, census.staying > limit)) return;
+  if (!at_limit(Limit::active_grains, census.staying > limit)) return kTrimInterval;
+  if (census.with_timer > limit && !census.has_idle()) return kTrimIntervalForTimers;
   const std::size_t count = census.staying - limit + limit / kEvictedFraction;
   census.deactivate_least_recent(count);
+  return kTrimInterval;
 }
 
 }  // namespace
@@ -91,8 +100,7 @@ void trim_kind(const GrainKind& kind) {
 void keep_within_limit(const GrainKind& kind) {
   if (kind.active <= kind.factory.options.max_active || kind.is_trimming.exchange(true)) return;
   post(kind.parent, [&kind](Cell& parent) {
-    trim_kind(kind);
-    parent.system->timers.after(kTrimInterval, [&kind] {
+    parent.system->timers.after(trim_kind(kind), [&kind] {
       kind.is_trimming = false;
       keep_within_limit(kind);
     });

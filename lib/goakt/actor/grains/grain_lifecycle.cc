@@ -160,7 +160,11 @@ bool has_ended_in_vain(const Cell& cell) {
 }
 
 void request_deactivation(const Pid& grain, Duration grace) {
-  post(grain, [grace](Cell& cell) { begin_deactivation(cell, grace, /*activates_again=*/false); });
+  post(grain, [grace](Cell& cell) { deactivate_in_turn(cell, grace); });
+}
+
+void deactivate_in_turn(Cell& cell, Duration grace) {
+  begin_deactivation(cell, grace, /*activates_again=*/false);
 }
 
 void displace_grain(const Pid& grain, Duration grace) {

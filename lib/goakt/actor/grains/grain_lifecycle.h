@@ -28,8 +28,10 @@ bool has_ended_in_vain(const Cell& cell);
 // Lets a grain take no more messages, and stops it when its running handlers have ended, or after
 // `grace`. Thread-safe.
 void request_deactivation(const Pid& grain, Duration grace);
-// The same for a grain that must leave this node. If it is eager, an ActivateGrain follows its
-// mailbox.
+// The same in the grain's own turn, so that it handles no message in between.
+void deactivate_in_turn(Cell& cell, Duration grace);
+// As request_deactivation(), for a grain that must leave this node. If it is eager, an
+// ActivateGrain follows its mailbox.
 void displace_grain(const Pid& grain, Duration grace);
 // The same, but with an ActivateGrain for any grain.
 void reactivate_grain(const Pid& grain, Duration grace);

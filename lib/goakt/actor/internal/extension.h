@@ -93,6 +93,7 @@ struct CellExtension {
   std::atomic<std::uint32_t> stash_size{0};  // any thread may read
 
   std::unique_ptr<TimerHooks> timers;
+  std::atomic<std::uint32_t> one_shot_timers{0};    // that are not yet due; any thread may read
   std::unique_ptr<ActivationTime> activation_time;  // of a grain, if there is a tracer
   std::unique_ptr<Transactions> transactions;       // of a durable actor
   std::shared_ptr<FlowEndpoint> flow;               // of a producer or consumer
@@ -153,6 +154,12 @@ CellExtension& extension_of(Cell& cell);
 
 inline CellExtension* extension_or_null(const Cell& cell) {
   return cell.extension.load(std::memory_order_acquire);
+}
+
+// Returns true if the actor has a timer that fires once and is not yet due. Thread-safe.
+inline bool has_one_shot_timer(const Cell& cell) {
+  const CellExtension* const x = extension_or_null(cell);
+  return x != nullptr && x->one_shot_timers.load(std::memory_order_relaxed) != 0;
 }
 
 // Returns null unless the actor is durable.

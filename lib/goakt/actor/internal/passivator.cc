@@ -46,7 +46,8 @@ constexpr std::uint32_t kNotByTime = kSystemActor | kInternal | kLongLived | kCo
 
 bool has_open_work(const Cell& cell) {
   const CellExtension* x = extension_or_null(cell);
-  // A timer that is due at the same time must not keep a grain alive.
+  if (has_one_shot_timer(cell)) return true;
+  // A repeated timer that is due at the same time must not keep a grain alive.
   if (cell.depth() > 0 && last_work_of(cell) == last_activity_of(cell)) return true;
   if (const Transactions* transactions = transactions_of(cell);
       transactions && transactions->is_busy())

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/internal/admission.h"
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/receive_context.h"
@@ -27,12 +28,27 @@ OwnTimers& timers_of(Cell& cell) {
   return *timers_or_null(cell);
 }
 
+// Returns true if the timer counts in CellExtension::one_shot_timers.
+bool is_waiting_one_shot(const OwnTimer& timer) {
+  return !timer.is_repeated() && timer.pending != 0;
+}
+
+void report_dropped_timer(Cell& cell, OwnTimer& timer) {
+  const std::string reason =
+      "the grain was deactivated before its timer \"" + timer.reference + '"';
+  if (timer.message) return dead_letter(cell, timer.message.release(), reason);
+  const std::string path = path_of(cell);
+  dead_letter(*cell.system, path, path, timer.type, reason);
+}
+
 }  // namespace
 
 void OwnTimers::set(Cell& cell, OwnTimer timer) {
   cancel(cell, timer.reference);
   const std::uint64_t id = ++last_id_;
   by_reference_.emplace(timer.reference, id);
+  timer.type = timer.message.type().name;
+  if (!timer.is_repeated()) ++extension_of(cell).one_shot_timers;
   arm(cell, id, by_id_.emplace(id, std::move(timer)).first->second);
 }
 
@@ -41,13 +57,20 @@ void OwnTimers::cancel(Cell& cell, std::string_view reference) {
   const auto it = by_reference_.find(reference);
   if (it == by_reference_.end()) return;
   const auto timer = by_id_.find(it->second);
+  if (is_waiting_one_shot(timer->second)) --extension_of(cell).one_shot_timers;
   if (timer->second.pending != 0) cell.system->timers.cancel(timer->second.pending);
   by_id_.erase(timer);
   by_reference_.erase(it);
 }
 
 void OwnTimers::cancel_all(Cell& cell) {
-  while (!by_reference_.empty()) cancel(cell, std::string(by_reference_.begin()->first));
+  // A grain expects to lose its timers when it stops itself or fails, but not otherwise.
+  const bool is_unexpected = cell.has(kGrain) && cell.has(kPassivating);
+  while (!by_reference_.empty()) {
+    OwnTimer& timer = by_id_.at(by_reference_.begin()->second);
+    if (is_unexpected && !timer.is_repeated()) report_dropped_timer(cell, timer);
+    cancel(cell, std::string(timer.reference));
+  }
 }
 
 void OwnTimers::arm(Cell& cell, std::uint64_t id, OwnTimer& timer) {
@@ -66,10 +89,14 @@ void OwnTimers::fire(Cell& cell, std::uint64_t id) {
   if (timer.times && !timer.times->is_due(cell.system->clock)) return arm(cell, id, timer);
   timer.pending = 0;
   Message message;
-  if (!timer.is_repeated())
+  if (!timer.is_repeated()) {
     message = std::move(timer.message);
-  else if (auto copy = timer.message.copy())
+    --extension_of(cell).one_shot_timers;
+    // From here on its message keeps a grain active, as any other in the mailbox does.
+    undisturbed_since_.reset();
+  } else if (auto copy = timer.message.copy()) {
     message = *std::move(copy);
+  }
   add_to_mailbox(cell, Message::make<TimerFired>(id, std::move(message)).release());
 }
 

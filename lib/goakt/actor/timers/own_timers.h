@@ -20,7 +20,8 @@ namespace goakt::internal {
 
 struct OwnTimer {
   std::string reference;
-  Message message;
+  Message message;        // of a one-shot timer: empty while it is in the mailbox
+  std::string_view type;  // the MessageType::name of the message
   TimePoint due{};
   Duration interval{};                // zero unless repeated at an interval
   std::optional<CronSchedule> times;  // if repeated at the times of a cron expression
