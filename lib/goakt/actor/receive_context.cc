@@ -122,11 +122,13 @@ using internal::extension_or_null;
 
 Pid ReceiveContext::sender() const {
   if (envelope_ == nullptr) return {};
-  if (!is_ask()) return internal::sender_of(envelope_->origin);
+  if (!is_ask()) return internal::keep_handle(internal::sender_of(envelope_->origin));
   const Pid asker =
       (outcome_ & Access::kAnswered) != 0 ? answered_ : internal::sender_of(envelope_->origin);
   // An ask from another node always has an asker, which stands in if no actor has sent it.
-  return internal::PidAccess::cell(asker) == cell_of(*this).system->no_sender ? Pid() : asker;
+  return internal::PidAccess::cell(asker) == cell_of(*this).system->no_sender
+             ? Pid()
+             : internal::keep_handle(asker);
 }
 
 Logger ReceiveContext::log() const {

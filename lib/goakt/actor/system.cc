@@ -109,7 +109,8 @@ Result<Message> ActorSystem::ask_message(RefView to, Message message,
 }
 
 Result<Pid> ActorSystem::actor_of(std::string_view name) const {
-  return find_by_name(*system_, name, internal::NameUse::lookup);
+  GOAKT_TRY(const Pid pid, find_by_name(*system_, name, internal::NameUse::lookup));
+  return internal::keep_handle(pid);
 }
 
 bool ActorSystem::actor_exists(std::string_view name) const {
@@ -145,7 +146,7 @@ Status ActorSystem::kill(std::string_view name) {
 Result<Pid> ActorSystem::respawn(std::string_view name) {
   GOAKT_TRY(Pid pid, find_in_own_cluster(*system_, name));
   GOAKT_CHECK(pid.restart_blocking());
-  return pid;
+  return internal::keep_handle(pid);
 }
 
 // -- Events and dead letters

@@ -21,6 +21,7 @@
   X(router_messages, refused) \
   X(forwarders, evicted) \
   X(unused_handles, evicted) \
+  X(kept_handles, evicted) \
   X(handles, refused) \
   X(active_grains, evicted) \
   X(busy_grains, refused) \

@@ -1,5 +1,6 @@
 #include "goakt/remote/client_remote_nodes.h"
 
+#include "goakt/actor/ports/remote_handles.h"
 #include "goakt/base/address.h"
 #include "goakt/remote/peer_client.h"
 
@@ -14,7 +15,8 @@ Result<Pid> ClientRemoteNodes::pid_of(std::string_view address) const {
   GOAKT_TRY(const Address parsed, Address::parse(address));
   const std::shared_ptr<Client> current = client();
   if (!current) return fail(ErrorCode::remoting_disabled);
-  return current->pid_of(parsed);
+  GOAKT_TRY(const Pid pid, current->pid_of(parsed));
+  return RemoteHandles::keep(pid);
 }
 
 // The previous client is destroyed with the argument, after the mutex has been released.

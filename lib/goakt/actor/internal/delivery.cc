@@ -178,6 +178,12 @@ std::shared_ptr<const void> pin(const Pid& actor) {
   return cell != nullptr && cell->has(kRemote) ? cell->system->hooks.remote->pin(actor) : nullptr;
 }
 
+Pid keep_handle(const Pid& actor) {
+  const Cell* const cell = PidAccess::cell(actor);
+  if (cell != nullptr && cell->has(kRemote)) cell->system->hooks.remote->keep(actor);
+  return actor;
+}
+
 Result<Pid> find_by_name(const System& system, std::string_view name, NameUse use) {
   if (system.hooks.names) return system.hooks.names->find(name, use);
   return find_actor(*system.facade, name, NameMatch::unambiguous, ActorScope::user);

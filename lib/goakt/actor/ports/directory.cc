@@ -1,5 +1,6 @@
 #include "goakt/actor/ports/directory.h"
 
+#include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/ports/forwarders.h"
@@ -22,7 +23,8 @@ Result<Pid> ActorSystem::spawn_on(std::string_view name, std::string_view kind,
   GOAKT_CHECK(internal::check_spawn_on_options(options));
   if (!remotes_of(*system_).placer) return fail(ErrorCode::type_not_registered);
   internal::emit(internal::Immediate());
-  return remotes_of(*system_).placer->spawn(name, kind, options);
+  GOAKT_TRY(const Pid pid, remotes_of(*system_).placer->spawn(name, kind, options));
+  return internal::keep_handle(pid);
 }
 
 ClusterState ActorSystem::cluster_state() const {

@@ -4,6 +4,7 @@
 #include "goakt/base/limits.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <utility>
 
 namespace goakt {
@@ -13,6 +14,8 @@ namespace {
 constexpr std::size_t kMaxHandleShards = 32;
 // Smaller shards would fill too unevenly.
 constexpr std::size_t kMinHandlesOfShard = 512;
+// A handle that is used once needs two steps, so the table shrinks after a flood.
+constexpr int kHandleEvictionSteps = 4;
 
 }  // namespace
 
@@ -31,10 +34,11 @@ Result<Pid> HandleTable::find_or_add(const std::string& key,
   }
   const TimePoint now = runtime_.clock().now();
   evict(shard, now);
+  evict_kept(shard, now);
   // Handles that are pinned or in use cannot be evicted, and a peer can ask for any number of them.
   constexpr std::size_t kMaxExcess = 1'000'000;
-  if (at_limit(Limit::handles,
-               shard.handles.size() >= shard_capacity_ + kMaxExcess / shards_.size()))
+  const std::size_t counted = shard.handles.size() - std::min(shard.kept.size(), kept_capacity());
+  if (at_limit(Limit::handles, counted >= shard_capacity_ + kMaxExcess / shards_.size()))
     return fail(ErrorCode::invalid_argument, "too many handles of remote actors are in use");
   GOAKT_TRY(RemoteActor actor, make());
   GOAKT_TRY(const Pid handle,
@@ -61,17 +65,40 @@ void HandleTable::attach(const std::string& key, const RemoteRoute& stand_in,
 }
 
 void HandleTable::evict(Shard& shard, TimePoint now) {
-  // A handle that is used once needs two steps, so the table shrinks after a flood.
-  constexpr int kSteps = 4;
-  for (int step = 0; step < kSteps && shard.handles.size() >= shard_capacity_; ++step) {
+  for (int step = 0; step < kHandleEvictionSteps && shard.queue.size() >= shard_capacity_; ++step) {
     if (now - shard.queue.front().queued < kMinIdleTime) return;
     const auto oldest = shard.handles.find(*shard.queue.front().key);
     shard.queue.pop_front();
-    if (at_limit(Limit::unused_handles, internal::release_if_unused(oldest->second)))
+    if (internal::is_kept_handle(oldest->second))
+      shard.kept.push_back({&oldest->first, now});
+    else if (at_limit(Limit::unused_handles, internal::release_if_unused(oldest->second)))
       shard.handles.erase(oldest);
     else
       shard.queue.push_back({&oldest->first, now});
   }
+}
+
+void HandleTable::evict_kept(Shard& shard, TimePoint now) {
+  const std::size_t capacity = kept_capacity();
+  for (int step = 0; step < kHandleEvictionSteps && shard.kept.size() > capacity; ++step) {
+    if (now - shard.kept.front().queued < kMinIdleTime) return;
+    const auto oldest = shard.handles.find(*shard.kept.front().key);
+    shard.kept.pop_front();
+    if (!at_limit(Limit::kept_handles, internal::release_if_unused(oldest->second))) {
+      shard.kept.push_back({&oldest->first, now});
+      continue;
+    }
+    shard.handles.erase(oldest);
+    if (!has_warned_.exchange(true))
+      runtime_.options().logger.warn(
+          "handles of remote actors fill a quarter of the memory; the least recently used ones now "
+          "behave as if their actors had stopped");
+  }
+}
+
+std::size_t HandleTable::kept_capacity() const {
+  const std::uint64_t limit = runtime_.handles().memory_limit();
+  return limit == 0 ? SIZE_MAX : limit / 4 / kBytesPerHandle / shards_.size();
 }
 
 }  // namespace goakt

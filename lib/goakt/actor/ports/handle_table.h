@@ -7,6 +7,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <deque>
@@ -21,16 +22,23 @@ namespace goakt {
 
 // A cache of handles to remote actors, with one handle for each key, such as an address.
 //
-// Handles have no reference counts, so the table cannot know which of them are still in use. Above
-// its capacity, it evicts handles that have not been used recently, with the second-chance
-// algorithm, unless RemoteHandles::pin has pinned them. An evicted handle behaves as if its actor
-// had stopped, and the next lookup of its key creates a new handle. Handles may outlive the table.
-// Thread-safe; the table is sharded, so different keys rarely share a lock.
+// Handles have no reference counts, so the table cannot know which of them are still in use. Most
+// only stand for the sender or the receiver of a passing message. Above its capacity, the table
+// evicts those that have not been used recently, with the second-chance algorithm, unless
+// RemoteHandles::pin has pinned them. The handles that the application has seen
+// (RemoteHandles::keep) do not count. They are evicted in the same way only if they fill a quarter
+// of the node's memory, so that the table has a bound.
+//
+// An evicted handle behaves as if its actor had stopped, and the next lookup of its key creates a
+// new handle. Handles may outlive the table. Thread-safe; the table is sharded, so different keys
+// rarely share a lock.
 class GOAKT_INTERNAL_API HandleTable {
  public:
   // A handle stays valid for at least this time after its last use, so that a flood of other keys
   // does not take it from a handler or from a message in a mailbox. The table grows instead.
   static constexpr Duration kMinIdleTime = std::chrono::seconds(10);
+  // The memory of a handle, with its cell, its address and its entry in this table.
+  static constexpr std::size_t kBytesPerHandle = 640;
 
   HandleTable(const RemoteAccess& runtime, std::size_t capacity);
 
@@ -59,8 +67,10 @@ class GOAKT_INTERNAL_API HandleTable {
   struct alignas(64) Shard {
     Mutex mutex;
     std::unordered_map<std::string, Pid> handles GOAKT_GUARDED_BY(mutex);
-    // All handles, in the order in which they are considered for eviction.
+    // Each handle is in one of these, in the order in which they are considered for eviction. A
+    // kept handle moves to the second when its turn has come in the first.
     std::deque<Candidate> queue GOAKT_GUARDED_BY(mutex);
+    std::deque<Candidate> kept GOAKT_GUARDED_BY(mutex);
   };
 
   Shard& shard_of(const std::string& key) {
@@ -68,10 +78,14 @@ class GOAKT_INTERNAL_API HandleTable {
   }
 
   void evict(Shard& shard, TimePoint now) GOAKT_REQUIRES(shard.mutex);
+  void evict_kept(Shard& shard, TimePoint now) GOAKT_REQUIRES(shard.mutex);
+  // Returns the number of kept handles that a shard may have.
+  std::size_t kept_capacity() const;
 
   const RemoteAccess runtime_;
   std::vector<Shard> shards_;
   const std::size_t shard_capacity_;
+  std::atomic<bool> has_warned_{false};
 };
 
 }  // namespace goakt

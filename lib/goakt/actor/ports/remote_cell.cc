@@ -32,6 +32,7 @@ struct RemoteHandle final : Actor {
   std::weak_ptr<const RemoteActor> detached;
   std::size_t watches = 0;
   bool is_used = false;
+  bool is_kept = false;
 };
 
 // Calls `visit` under the lock, unless the handle is not remote or has been evicted.
@@ -70,6 +71,12 @@ bool mark_used(const Pid& pid) {
   bool exists = false;
   visit_handle(pid, [&](RemoteHandle& handle) { exists = handle.is_used = true; });
   return exists;
+}
+
+bool is_kept_handle(const Pid& pid) {
+  bool is_kept = false;
+  visit_handle(pid, [&](RemoteHandle& handle) { is_kept = handle.is_kept; });
+  return is_kept;
 }
 
 bool release_if_unused(const Pid& pid) {
@@ -126,6 +133,11 @@ Status route_or_dead_letter(System& system, RemoteRoute& route, const Address& t
 
 std::shared_ptr<const void> Remotes::pin(const Pid& actor) {
   return remote_actor(actor);
+}
+
+void Remotes::keep(const Pid& actor) {
+  // The use saves it from an eviction that has just found that it is not kept.
+  visit_handle(actor, [](RemoteHandle& handle) { handle.is_kept = handle.is_used = true; });
 }
 
 std::string Remotes::address_of(const Pid& actor) {

@@ -28,6 +28,7 @@ class Remotes final : public RemoteHooks {
   void on_stopped() override { callback_asks.close(); }
 
   std::shared_ptr<const void> pin(const Pid& actor) override;
+  void keep(const Pid& actor) override;
   std::string address_of(const Pid& actor) override;
   Status deliver(const Pid& to, Envelope* message, Refused then) override;
   void command(const Pid& actor, Command command, Duration timeout,
@@ -64,6 +65,9 @@ Status route_or_dead_letter(System& system, RemoteRoute& route, const Address& t
 // Returns false, and does nothing, unless the handle refers to a remote actor and has not been
 // evicted.
 bool mark_used(const Pid& pid);
+
+// Returns true if the handle has passed keep_handle().
+bool is_kept_handle(const Pid& pid);
 
 // Ends a remote handle and returns true, unless it is pinned or has been used since the last call.
 bool release_if_unused(const Pid& pid);

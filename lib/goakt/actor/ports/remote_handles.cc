@@ -1,6 +1,7 @@
 #include "goakt/actor/ports/remote_handles.h"
 
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/watch.h"
 #include "goakt/actor/ports/remote_cell.h"
@@ -26,6 +27,10 @@ std::shared_ptr<const RemoteActor> RemoteHandles::pin(const Pid& pid) {
   return internal::remote_actor(pid);
 }
 
+Pid RemoteHandles::keep(const Pid& pid) {
+  return internal::keep_handle(pid);
+}
+
 bool RemoteHandles::renew(const Pid& pid) {
   if (!pid.is_local()) return internal::mark_used(pid);
   const Cell& cell = *internal::PidAccess::cell(pid);
@@ -45,6 +50,10 @@ void RemoteHandles::watch(const Pid& actor, const Pid& watcher) const {
 
 std::size_t RemoteHandles::remote_watchers() const {
   return remotes_of(system_).watches.remote_watchers();
+}
+
+std::uint64_t RemoteHandles::memory_limit() const {
+  return system_.evictor.memory_limit();
 }
 
 void RemoteHandles::unwatch(const Pid& actor, const Pid& watcher) const {
