@@ -110,6 +110,8 @@ struct WatchGrain {
 
 struct WatchGrainReply {
   static constexpr bool kControl = true;
+
+  std::string activation = {};  // see activation_of() in internal/watch.h
 };
 
 }  // namespace internal

@@ -261,7 +261,8 @@ class RemoteHooks : public Feature {
                        CompletionPtr completion) = 0;
 
   // A local actor begins and ends to watch a remote one. `has_ended`: it has got Terminated.
-  virtual void watch(Cell& watcher, const Pid& actor) = 0;
+  // For `activation`, see watch.h.
+  virtual void watch(Cell& watcher, const Pid& actor, std::string_view activation) = 0;
   virtual void unwatch(Cell& watcher, const Pid& actor, bool has_ended) = 0;
   // A remote actor begins and ends to watch a local one. The first returns false at a limit.
   virtual bool add_watcher(Cell& actor, const Pid& watcher) = 0;

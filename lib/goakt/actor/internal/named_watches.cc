@@ -80,7 +80,8 @@ void NamedWatches::look_up(Cell& cell, const Ref& target, std::uint64_t lookup) 
                    [report] { report(Pid()); });
 }
 
-void NamedWatches::on_found(Cell& cell, const Ref& target, const Pid& actor) {
+void NamedWatches::on_found(Cell& cell, const Ref& target, const Pid& actor,
+                            std::string_view activation) {
   const auto waiting = by_target_.find(target);
   if (waiting == by_target_.end() || waiting->second.actor) return;
   const Pid self = pid_of(cell);
@@ -95,7 +96,7 @@ void NamedWatches::on_found(Cell& cell, const Ref& target, const Pid& actor) {
   std::vector<Ref>& targets = by_actor_[actor];
   if (targets.empty() && extension_of(cell).watched.contains(actor)) targets.emplace_back(actor);
   targets.push_back(target);
-  watch(cell, actor);
+  watch(cell, actor, activation);
 }
 
 void NamedWatches::remove(Cell& cell, const Ref& target) {
@@ -168,10 +169,11 @@ bool handle_grain_lookup(Cell& cell, const Envelope& message) {
   const Pid sender = sender_of(message.origin);
   if (!sender) return true;
   if (is_question) {
-    post_notice(sender, Message::make<WatchGrainReply>(), origin_of_actor(pid_of(cell)));
+    const Pid self = pid_of(cell);
+    post_notice(sender, Message::make<WatchGrainReply>(activation_of(self)), origin_of_actor(self));
   } else if (NamedWatches* const watches = named_watches_or_null(cell)) {
     if (const auto grain = GrainId::from_text(sender.path()))
-      watches->on_found(cell, *grain, sender);
+      watches->on_found(cell, *grain, sender, message.as<WatchGrainReply>()->activation);
   }
   return true;
 }

@@ -14,7 +14,9 @@
 // that it finds. Unless noted, everything runs in the watcher's turn.
 //
 // A grain is looked up by a message, so that the lookup activates it and precedes the watcher's
-// later tells: the grain replies to WatchGrain, and the sender of that reply is the handle.
+// later tells: the grain replies to WatchGrain, and the sender of that reply is the handle. The
+// reply also names the activation, because those tells may end it and begin another one before the
+// watch arrives.
 namespace goakt::internal {
 
 // The death watches that one actor holds on actor names and grain ids, as opposed to handles. It is
@@ -26,7 +28,7 @@ class NamedWatches {
   void remove(Cell& cell, const Ref& target);
 
   // Ends the lookup of `target`, unless it has ended. An empty handle makes it end in Terminated.
-  void on_found(Cell& cell, const Ref& target, const Pid& actor);
+  void on_found(Cell& cell, const Ref& target, const Pid& actor, std::string_view activation = {});
 
   bool contains(const Pid& actor) const { return by_actor_.contains(actor); }
 

@@ -64,10 +64,10 @@ class WatchRequest {
 
 }  // namespace
 
-void watch(Cell& watcher, const Pid& actor) {
+void watch(Cell& watcher, const Pid& actor, std::string_view activation) {
   if (!actor || actor == pid_of(watcher) || !extension_of(watcher).watched.insert(actor)) return;
   if (actor.is_local()) return post_watch(actor, pid_of(watcher));
-  watcher.system->hooks.remote->watch(watcher, actor);
+  watcher.system->hooks.remote->watch(watcher, actor, activation);
 }
 
 void unwatch(Cell& watcher, const Pid& actor) {
@@ -88,6 +88,14 @@ bool end_watch(Cell& watcher, const Pid& ended) {
   if (pin(ended) == nullptr) return true;
   if (was_watched) watcher.system->hooks.remote->unwatch(watcher, ended, true);
   return was_watched;
+}
+
+std::string activation_of(const Pid& grain) {
+  const Cell& cell = *PidAccess::cell(grain);
+  std::uint64_t spawn = 0;
+  cell.system->cells.unless_reused(cell, PidAccess::generation(grain),
+                                   [&] { spawn = cell.spawn_sequence; });
+  return std::to_string(spawn);
 }
 
 void post_watch(const Pid& actor, const Pid& watcher) {
@@ -130,7 +138,8 @@ void notify_terminated(const std::vector<Pid>& watchers, const Pid& ended, const
 
 void notify_missing(const Pid& actor, const Pid& watcher) {
   const System& system = *PidAccess::cell(watcher)->system;
-  if (system.options.notify_watch_of_dead)
+  // The node of a remote watcher has been told that the actor exists.
+  if (system.options.notify_watch_of_dead || !watcher.is_local())
     return notify_terminated({watcher}, actor, actor.path(), system.clock.wall());
   // If it was watched by its name or as a grain, it has ended after the lookup.
   post(watcher, [actor](Cell& cell) {

@@ -5,6 +5,7 @@
 #include "goakt/base/clock.h"
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 // Death watch. A watch has two ends, CellExtension::watched of the watcher and
@@ -17,8 +18,9 @@ namespace goakt::internal {
 
 // -- The watcher's end
 
-// Both are idempotent. The actor may be on any node.
-void watch(Cell& watcher, const Pid& actor);
+// Both are idempotent. The actor may be on any node. The handle of a grain on another node stands
+// for all its activations there, so `activation` may name the one to watch.
+void watch(Cell& watcher, const Pid& actor, std::string_view activation = {});
 void unwatch(Cell& watcher, const Pid& actor);
 void unwatch_all(Cell& watcher);
 // Ends the watch of an actor whose end was reported. Returns false if the actor belongs to another
@@ -26,6 +28,9 @@ void unwatch_all(Cell& watcher);
 bool end_watch(Cell& watcher, const Pid& ended);
 
 // -- The actor's end
+
+// Returns a text that tells a local grain from its other activations on this node. Thread-safe.
+std::string activation_of(const Pid& grain);
 
 // Register and deregister a watcher on any node with an actor of this one.
 void post_watch(const Pid& actor, const Pid& watcher);

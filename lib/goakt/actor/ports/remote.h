@@ -84,6 +84,14 @@ class RemoteRoute {
   virtual void watch(const Address& actor, const Pid& watcher,
                      std::function<void(Status)> done) = 0;
   virtual void unwatch(const Address& actor, const Pid& watcher) = 0;
+
+  // As watch(), but fails with actor_not_found if a grain has another activation by now than the
+  // one that has sent that WatchGrainReply::activation. An empty text matches all.
+  virtual void watch_activation(const Address& actor, std::string_view /*activation*/,
+                                const Pid& watcher, std::function<void(Status)> done) {
+    watch(actor, watcher, std::move(done));
+  }
+
   // Sends a command. Calls `done` once, on any thread, possibly before it returns. Without `done`,
   // errors are logged.
   virtual void command(const Address& actor, RemoteCommand command, Duration timeout,

@@ -174,13 +174,13 @@ void Remotes::command(const Pid& actor, Command command, Duration timeout,
   remote->route->command(remote->address, sent, timeout, std::move(done));
 }
 
-void Remotes::watch(Cell& watcher, const Pid& actor) {
+void Remotes::watch(Cell& watcher, const Pid& actor, std::string_view activation) {
   // A handle that is counted here is not evicted, so unwatch() takes the same branch.
   if (const auto pinned = remote_actor(actor)) {
     count_watch(actor);
     watches.add(pid_of(watcher));
   }
-  send_watch(actor, pid_of(watcher));
+  send_watch(actor, pid_of(watcher), activation);
 }
 
 void Remotes::unwatch(Cell& watcher, const Pid& actor, bool has_ended) {

@@ -33,7 +33,7 @@ class Remotes final : public RemoteHooks {
   Status deliver(const Pid& to, Envelope* message, Refused then) override;
   void command(const Pid& actor, Command command, Duration timeout,
                CompletionPtr completion) override;
-  void watch(Cell& watcher, const Pid& actor) override;
+  void watch(Cell& watcher, const Pid& actor, std::string_view activation) override;
   void unwatch(Cell& watcher, const Pid& actor, bool has_ended) override;
   bool add_watcher(Cell& actor, const Pid& watcher) override;
   void remove_watcher(Cell& actor, const Pid& watcher) override;

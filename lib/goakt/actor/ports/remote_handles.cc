@@ -48,6 +48,10 @@ void RemoteHandles::watch(const Pid& actor, const Pid& watcher) const {
   internal::send_watch(actor, watcher);
 }
 
+std::string RemoteHandles::activation_of(const Pid& actor) {
+  return internal::activation_of(actor);
+}
+
 std::size_t RemoteHandles::remote_watchers() const {
   return remotes_of(system_).watches.remote_watchers();
 }

@@ -69,6 +69,8 @@ class GOAKT_INTERNAL_API RemoteHandles {
   // Idempotent. If the watch cannot begin, the watcher gets Terminated.
   void watch(const Pid& actor, const Pid& watcher) const;
   void unwatch(const Pid& actor, const Pid& watcher) const;
+  // Returns what a local actor would send as WatchGrainReply::activation.
+  static std::string activation_of(const Pid& actor);
   // Call it when a node has left the cluster, or has failed. Actors that watch an actor of that
   // node get Terminated, and its names are resolved again. `node` is HOST:PORT of its remoting.
   // Its own watches last until it has been unreachable for kDeathWatchLifetime.

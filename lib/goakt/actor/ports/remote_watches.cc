@@ -174,12 +174,13 @@ std::string remote_node_of(const Pid& actor) {
   return remote ? std::string(remote->address.host_port()) : std::string();
 }
 
-void send_watch(const Pid& actor, const Pid& watcher) {
+void send_watch(const Pid& actor, const Pid& watcher, std::string_view activation) {
   const auto remote = remote_actor(actor);
   if (!remote) return post_watch(actor, watcher);
-  remote->route->watch(remote->address, watcher, [actor, watcher](const Status& watched) {
+  const auto done = [actor, watcher](const Status& watched) {
     if (!watched) on_watch_failed(actor, watcher, watched.error());
-  });
+  };
+  remote->route->watch_activation(remote->address, activation, watcher, done);
 }
 
 void send_unwatch(const Pid& actor, const Pid& watcher) {

@@ -80,7 +80,7 @@ std::string remote_node_of(const Pid& actor);
 
 // Register and deregister `watcher` with an actor on any node. If the watch cannot begin, the
 // watcher gets Terminated.
-void send_watch(const Pid& actor, const Pid& watcher);
+void send_watch(const Pid& actor, const Pid& watcher, std::string_view activation = {});
 void send_unwatch(const Pid& actor, const Pid& watcher);
 
 }  // namespace goakt::internal

@@ -36,6 +36,11 @@ class DetachedRoute final : public RemoteRoute {
     attach(actor)->watch(actor, watcher, std::move(done));
   }
 
+  void watch_activation(const Address& actor, std::string_view activation, const Pid& watcher,
+                        std::function<void(Status)> done) override {
+    attach(actor)->watch_activation(actor, activation, watcher, std::move(done));
+  }
+
   void unwatch(const Address& actor, const Pid& watcher) override {
     attach(actor)->unwatch(actor, watcher);
   }

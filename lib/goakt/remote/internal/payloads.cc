@@ -21,8 +21,7 @@ constexpr std::string_view kAckPayload("\0\0\0\x20\0\0\0\x15google.protobuf.Empt
 constexpr std::string_view kWakeUpName = "goakt::WakeUp";
 constexpr std::string_view kActivatePayload("\0\0\0\x1c\0\0\0\x14goakt::ActivateGrain", 28);
 constexpr std::string_view kWatchPayload("\0\0\0\x23\0\0\0\x1bgoakt::internal::WatchGrain", 35);
-constexpr std::string_view kWatchReplyPayload(
-    "\0\0\0\x28\0\0\0\x20goakt::internal::WatchGrainReply", 40);
+constexpr std::string_view kWatchReplyName = "goakt::internal::WatchGrainReply";
 
 Result<Message> runtime_message(wire::Sentinel sentinel) {
   if (std::holds_alternative<wire::PoisonPill>(sentinel)) return Message::make<PoisonPill>();
@@ -45,8 +44,8 @@ Result<wire::OutgoingPayload> encode(const wire::Serializers& serializers, const
   if (message.is<ActivateGrain>()) return wire::OutgoingPayload::raw_view(kActivatePayload);
   if (message.is<goakt::internal::WatchGrain>())
     return wire::OutgoingPayload::raw_view(kWatchPayload);
-  if (message.is<goakt::internal::WatchGrainReply>())
-    return wire::OutgoingPayload::raw_view(kWatchReplyPayload);
+  if (const auto* reply = message.as<goakt::internal::WatchGrainReply>())
+    return wire::OutgoingPayload::named_view(kWatchReplyName, reply->activation);
   if (message.is<PoisonPill>()) return wire::encode(wire::PoisonPill());
   if (const auto* ended = message.as<Terminated>()) {
     GOAKT_TRY(Address actor, Address::parse(ended->path));
@@ -62,10 +61,13 @@ Result<Message> decode(const wire::Serializers& serializers, std::string_view pa
   if (payload == kAckPayload) return Message::make<Ack>();
   if (payload == kActivatePayload) return Message::make<ActivateGrain>();
   if (payload == kWatchPayload) return Message::make<goakt::internal::WatchGrain>();
-  if (payload == kWatchReplyPayload) return Message::make<goakt::internal::WatchGrainReply>();
   if (auto message = wire::Serializers::decode_protobuf(payload)) return *std::move(message);
-  if (const auto named = wire::read_named(payload); named && named->type_name == kWakeUpName)
-    return Message::make<goakt::internal::WakeUp>(std::string(named->body));
+  if (const auto named = wire::read_named(payload)) {
+    if (named->type_name == kWakeUpName)
+      return Message::make<goakt::internal::WakeUp>(std::string(named->body));
+    if (named->type_name == kWatchReplyName)
+      return Message::make<goakt::internal::WatchGrainReply>(std::string(named->body));
+  }
   GOAKT_TRY(wire::Incoming incoming, serializers.decode_other(payload, unknown));
   if (auto* message = std::get_if<Message>(&incoming)) return std::move(*message);
   return runtime_message(std::get<wire::Sentinel>(std::move(incoming)));

@@ -214,7 +214,13 @@ void RemoteEndpoint::send_system(const google::protobuf::MessageLite& request, D
 
 void RemoteEndpoint::watch(const Address& actor, const Pid& watcher,
                            std::function<void(Status)> done) {
+  watch_activation(actor, {}, watcher, std::move(done));
+}
+
+void RemoteEndpoint::watch_activation(const Address& actor, std::string_view activation,
+                                      const Pid& watcher, std::function<void(Status)> done) {
   auto query = request_about<internalpb::RemoteWatchRequest>(actor, host_, port_);
+  query.set_activation(std::string(activation));
   query.set_watcher_address(watcher.path());
   send_system(
       query, options_.watch_timeout,

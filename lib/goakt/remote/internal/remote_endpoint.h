@@ -40,6 +40,8 @@ class RemoteEndpoint final : public RemoteRoute {
   Status deliver_held(const Address& to, Envelope* message) override;
   Status deliver_or_return(const Address& to, Message& ask, OnMissing on_missing) override;
   void watch(const Address& actor, const Pid& watcher, std::function<void(Status)> done) override;
+  void watch_activation(const Address& actor, std::string_view activation, const Pid& watcher,
+                        std::function<void(Status)> done) override;
   void unwatch(const Address& actor, const Pid& watcher) override;
   void command(const Address& actor, RemoteCommand command, Duration timeout,
                std::function<void(Status)> done) override;

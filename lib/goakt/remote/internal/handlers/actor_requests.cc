@@ -261,7 +261,9 @@ void add_watches(Handlers& handlers, HandlerContext& node) {
         // An actor that is starting can be found by its name, so it must not seem to have ended.
         const std::string path = node.address_of(q.name());
         const Pid pid = node.find_receiver(path).pid;
-        if (!pid) return reject(RemoteCode::not_found, errors::address_not_found(path));
+        if (!pid ||
+            (!q.activation().empty() && q.activation() != RemoteHandles::activation_of(pid)))
+          return reject(RemoteCode::not_found, errors::address_not_found(path));
         if (const Pid watcher = node.sender(q.watcher_address()))
           node.runtime.handles().watch(pid, watcher);
         return RemoteWatchResponse();
