@@ -141,6 +141,46 @@ def test_a_node_in_a_small_container_refuses_a_flood_of_new_grains_and_survives(
         assert reply_of(node, "grains/neighbour.ledger/later", "google.protobuf.Int32Value", 0) == "1"
 
 
+def flood(node, tells):
+    """Lets the flooder of the node tell the actor `sink` messages of 16 KiB, and returns the number of refusals."""
+    return reply_of(node, "actors/flooder", "google.protobuf.Struct", {"to": "sink", "tells": tells, "bytes": 16 << 10})
+
+
+def assert_that_others_live_beside_the_sink(node):
+    status, problem = call(node, "actors/sink", "google.protobuf.StringValue", "x" * (64 << 10), "messages")
+    assert (status, problem["code"]) == (429, "mailbox-full")
+    assert reply_of(node, "grains/neighbour.ledger/new", "google.protobuf.Int32Value", 0) == "1"
+    assert metric(node, 'goakt_limit_reached_total{limit="backlog_memory",effect="refused"}') > 0
+    assert metric(node, "goakt_memory_exhausted") == 0
+
+
+@pytest.mark.release
+def test_a_node_in_a_small_container_refuses_a_flood_of_tells_and_survives(folder):
+    cluster = Cluster(folder, 1, NEIGHBOURS, f"--state.sqlite.path={folder}/state.db", "--system.dispatcher-workers=2")
+    with memory_cgroup(256) as enter, cluster.start(0, preexec_fn=enter) as node:
+        spawn_here(node.ready(), "sink", "neighbour.sink")
+        spawn_here(node, "flooder", "neighbour.flooder")
+        assert flood(node, 40_000) > 20_000
+        assert_that_others_live_beside_the_sink(node)
+
+
+@pytest.mark.slow
+def test_a_flood_of_tells_from_another_node_gets_back_pressure_before_the_memory_is_full(folder):
+    with two_nodes(folder, [NEIGHBOURS, "--system.memory.limit=256MiB"], [NEIGHBOURS]) as (_, receiver, sender):
+        spawn_here(receiver, "sink", "neighbour.sink")
+        spawn_here(sender, "flooder", "neighbour.flooder")
+
+        def is_held_back():
+            flood(sender, 500)
+            invariant(metric(receiver, "goakt_memory_exhausted") == 0, "the flood has filled the memory")
+            return (metric(receiver, 'goakt_limit_reached_total{limit="backlog_memory",effect="refused"}')
+                    and metric(sender, 'goakt_dead_letters_total{reason="backpressure"}'))
+        eventually("back-pressure", is_held_back)
+        assert_that_others_live_beside_the_sink(receiver)
+        assert reply_of(sender, "grains/neighbour.ledger/new", "google.protobuf.Int32Value", 0) == "2"
+        assert not metric(receiver, 'goakt_dead_letters_total{reason="mailbox-full"}')
+
+
 @pytest.mark.slow
 def test_a_node_without_memory_deactivates_idle_grains_and_takes_no_new_ones_until_it_has_some(folder):
     def keep(number, mebibytes):

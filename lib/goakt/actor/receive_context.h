@@ -297,9 +297,9 @@ class GOAKT_API ReceiveContext {
   }
 
   // For coroutine handlers: Status sent = co_await ctx.tell_when_room(to, message). A try_tell()
-  // with back-pressure: if the target has a full mailbox with Overflow::block, the coroutine waits
-  // until there is room. It does not wait in a durable grain, whose tells are held until the
-  // commit. Errors: those of try_tell(), and request_canceled if this actor stops.
+  // with back-pressure: if the target has a full mailbox that is unbounded or has Overflow::block,
+  // the coroutine waits until there is room. It does not wait in a durable grain, whose tells are
+  // held until the commit. Errors: those of try_tell(), and request_canceled if this actor stops.
   template <class M, Addressable To>
   Task<Status> tell_when_room(const To& to, M&& message) {
     internal::check_receiver<To, M>();

@@ -290,6 +290,62 @@ class Hog final : public goakt::Actor {
   static constexpr auto handles = goakt::handlers(&Hog::keep);
 };
 
+// Takes ten messages per second.
+class Sink final : public goakt::Actor {
+  goakt::Task<> take(const StringValue&, ReceiveContext& ctx) {
+    static_cast<void>(co_await ctx.sleep(100ms));
+  }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Sink::take);
+};
+
+// Tries `tells` messages of `bytes` each to the actor `to`, and replies with the number of
+// refusals.
+class Flooder final : public goakt::Actor {
+  Int32Value flood(const Struct& order, ReceiveContext& ctx) {
+    StringValue load;
+    load.set_value(std::string(static_cast<std::size_t>(number_in(order, "bytes")), 'x'));
+    int refused = 0;
+    for (int i = 0; i < number_in(order, "tells"); ++i)
+      if (!ctx.try_tell(text_in(order, "to"), load)) ++refused;
+    return count_of(refused);
+  }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Flooder::flood);
+};
+
+// A grain that stops on request.
+class Mortal final : public goakt::Actor {
+  void stop(const Empty&, ReceiveContext& ctx) { ctx.shutdown(); }
+
+  void greet(const Int32Value&) {}
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Mortal::stop, &Mortal::greet);
+};
+
+// Watches a Mortal, stops it and activates it again, all in one handler.
+class Mourner final : public goakt::Actor {
+  void outlive(const StringValue& name, ReceiveContext& ctx) {
+    const goakt::GrainId grain("neighbour.mortal", name.value());
+    ctx.watch(grain);
+    ctx.tell(grain, Empty());
+    ctx.tell(grain, Int32Value());
+  }
+
+  void mourn(const goakt::Terminated&) { ++ended_; }
+
+  Int32Value count(const Empty&) { return count_of(ended_); }
+
+  int ended_ = 0;
+
+ public:
+  static constexpr auto handles =
+      goakt::handlers(&Mourner::outlive, &Mourner::mourn, &Mourner::count);
+};
+
 // Does not continue until the file with that path exists.
 class Staller final : public goakt::Actor {
   static bool exists(const std::string& path) { return ::access(path.c_str(), F_OK) == 0; }
@@ -326,6 +382,10 @@ GOAKT_PLUGIN("neighbour", plugin) {
   plugin.grain<Visitor>("neighbour.visitor", {});
   plugin.actor<Namer>("neighbour.namer");
   plugin.actor<Hog>("neighbour.hog");
+  plugin.actor<Sink>("neighbour.sink");
+  plugin.actor<Flooder>("neighbour.flooder");
+  plugin.grain<Mortal>("neighbour.mortal", {});
+  plugin.actor<Mourner>("neighbour.mourner");
   plugin.actor<Staller>("neighbour.staller");
   caller::add_to(plugin);
 }

@@ -376,6 +376,70 @@ TEST_CASE("the timers of a grain can be replaced and cancelled, and end with its
   CHECK(stage.grains().count() == 0);
 }
 
+TEST_CASE("a one-shot timer keeps a grain active until it has fired or is cancelled") {
+  Stage stage;
+  stage.run_in("a", [](ReceiveContext& ctx) {
+    ctx.schedule_once(Say{"late"}, 130s, "once");
+    ctx.schedule(Say{"tick"}, 100s, "interval");
+  });
+  SUBCASE("fired") {
+    stage.pass(131s);
+    CHECK(stage.journal.read() == "+a tick late");
+    stage.pass(168s);
+    CHECK(stage.journal.read() == "tick -a");
+  }
+  SUBCASE("cancelled") {
+    stage.run_in("a", [](ReceiveContext& ctx) { ctx.cancel_schedule("once"); });
+    stage.pass(299s);
+    CHECK(stage.journal.read() == "+a tick tick -a");
+  }
+  CHECK(stage.system.dead_letters().empty());
+}
+
+TEST_CASE("neither the limit nor a lack of memory evicts a grain that waits for a one-shot timer") {
+  int usage = 0;
+  GrainOptions options;
+  SUBCASE("limit") {
+    options.max_active = 1;
+  }
+  SUBCASE("memory") {
+    usage = 80;
+  }
+  Stage stage(options, {.memory_usage_percent = [&usage] { return usage; }});
+  for (const char* name : {"a", "b"})
+    stage.run_in(name, [](ReceiveContext& ctx) { ctx.schedule_once(Say{"late"}, 10s, "once"); });
+  stage.ask("c");
+  stage.pass(9s);
+  CHECK(stage.journal.read() == "+a +b +c ? -c");
+  stage.pass(5s);
+  const std::string journal = stage.journal.read();
+  CHECK(journal.find("late") != journal.rfind("late"));
+  CHECK(stage.grains().count() == (usage == 0 ? 1 : 0));
+  CHECK(stage.system.dead_letters().empty());
+}
+
+TEST_CASE("a one-shot timer becomes a dead letter if its grain is deactivated nevertheless") {
+  Stage stage;
+  stage.run_in("a", [](ReceiveContext& ctx) {
+    ctx.schedule_once(Say{"late"}, 1h, "once");
+    ctx.schedule(Say{"tick"}, 1h, "interval");
+  });
+  SUBCASE("by an operator") {
+    stage.grains().deactivate(SpeakerId("a"), 1s);
+    stage.system.run();
+    const std::vector<DeadLetter> letters = stage.system.seen<DeadLetter>();
+    REQUIRE(letters.size() == 1);
+    CHECK(letters[0].reason == "the grain was deactivated before its timer \"once\"");
+    CHECK(letters[0].message->as<Say>()->text == "late");
+  }
+  SUBCASE("but not if it stops itself") {
+    stage.tell("a", "stop");
+    stage.system.run();
+    CHECK(stage.system.dead_letters().empty());
+  }
+  CHECK(stage.grains().count() == 0);
+}
+
 TEST_CASE("timers keep a grain alive if its kind says so") {
   Stage stage({.deactivate_after = 1s, .timers_keep_alive = true});
   stage.run_in("a", [](ReceiveContext& ctx) { ctx.schedule(Say{"tick"}, 3s, "interval"); });

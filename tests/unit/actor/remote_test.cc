@@ -57,7 +57,7 @@ class Kept final : public RemoteRoute {
 constexpr const char* kFar = "goakt://far@10.0.0.1:9/kid/actor";
 
 struct Fixture {
-  Fixture() {
+  explicit Fixture(SystemOptions options = {.port = 1}) : seeded(std::move(options)) {
     auto made = access.handles().make_pid(*Address::parse(kFar), route);
     REQUIRE(made);
     pid = *made;
@@ -79,7 +79,7 @@ struct Fixture {
   }
 
   int floods = 0;
-  SeededSystem seeded{SystemOptions{.port = 1}};
+  SeededSystem seeded;
   RemoteAccess access{*seeded.system};
   std::shared_ptr<Kept> route = std::make_shared<Kept>();
   Pid pid;
@@ -227,6 +227,48 @@ TEST_CASE("a full table evicts unused handles, and gives their keys new ones") {
   const Status told = unused.tell(Text{"lost"});
   CHECK((!told && told.error().is(ErrorCode::dead)));
   CHECK(f.add(table, "unused").tell(Text{"again"}));
+}
+
+TEST_CASE("a handle that a handler has seen as its sender stays valid however long it is idle") {
+  Fixture f;
+  HandleTable table(f.access, 4);
+  Pid seen;
+  const auto actor = f.seeded.system->spawn_function("actor", [&](ReceiveContext& ctx) -> Status {
+    if (const auto* text = ctx.message<Text>(); text != nullptr && text->text == "look")
+      seen = ctx.sender();
+    return {};
+  });
+  REQUIRE(actor);
+  const Pid unseen = f.add(table, "unseen");
+  REQUIRE(f.access.tell(*actor, Message::of(Text{"ignore"}), unseen));
+  REQUIRE(f.access.tell(*actor, Message::of(Text{"look"}), f.add(table, "seen")));
+  f.seeded.run();
+  f.flood(table);
+  f.flood(table);
+  CHECK_FALSE(unseen.is_running());
+  CHECK(seen.tell(Text{"hi"}));
+  CHECK(f.route->lines == std::vector<std::string>{std::string(kFar) + "seen hi"});
+  CHECK(f.add(table, "seen") == seen);
+}
+
+TEST_CASE("handles of the application are evicted only if they fill a quarter of the memory") {
+  SystemOptions options{.port = 1};
+  options.memory.limit = 4 * 30 * HandleTable::kBytesPerHandle;
+  options.memory_usage_percent = [] { return 0; };
+  Fixture f(std::move(options));
+  HandleTable table(f.access, 4);
+  std::vector<Pid> kept;
+  const auto keep = [&](int count) {
+    for (int i = 0; i < count; ++i)
+      kept.push_back(RemoteHandles::keep(f.add(table, "kept" + std::to_string(kept.size()))));
+    f.flood(table);
+    f.flood(table);
+    return std::ranges::count_if(kept, &Pid::is_running);
+  };
+  CHECK(keep(30) == 30);
+  CHECK(keep(10) == 30);
+  CHECK_FALSE(kept.front().is_running());
+  CHECK(kept.back().is_running());
 }
 
 TEST_CASE("a handle changes its route unless it is pinned, and keeps its pins") {

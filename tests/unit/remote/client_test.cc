@@ -387,6 +387,27 @@ TEST_CASE("an actor can watch a remote actor") {
   CHECK(eventually([&] { return f.a.journal.read() == "end:" + far.path(); }));
 }
 
+TEST_CASE("the watch of an activation fails if its address has another one by now") {
+  Fixture f({.watch_timeout = kTimeout});
+  const auto far = RemoteHandles::pin(f.a.pid(9002, "scribe"));
+  const auto watch = [&](const std::string& activation) {
+    const auto result = std::make_shared<std::promise<Status>>();
+    auto future = result->get_future();
+    far->route->watch_activation(far->address, activation, f.a.scribe,
+                                 [result](Status done) { result->set_value(std::move(done)); });
+    return future.get();
+  };
+  const std::string former = RemoteHandles::activation_of(f.b.scribe);
+  REQUIRE(f.b.scribe.stop_blocking());
+  const auto next = f.b.system->spawn<Scribe>("scribe", {}, std::ref(f.b.journal));
+  REQUIRE(next);
+  const Status late = watch(former);
+  CHECK((!late && late.error().is(ErrorCode::actor_not_found)));
+  CHECK_FALSE(is_watched(*next));
+  CHECK(watch(RemoteHandles::activation_of(*next)));
+  CHECK(is_watched(*next));
+}
+
 TEST_CASE("a watch and its Terminated arrive although their first attempts fail") {
   Fixture f({.watch_timeout = kTimeout});
   const Pid far = f.a.pid(9002, "scribe");
