@@ -112,7 +112,8 @@ class GOAKT_API Actor {
   //
   //   static constexpr auto exposes = goakt::messages<Say, GetHistory>();
   //
-  // That opens them to services. End users also need `authorize` or `is_public`.
+  // That opens them to services, together with the events and the queries of the kind. End users
+  // also need `authorize` or `is_public`.
   static constexpr internal::NotDeclared exposes = {};
 
   // Authorizes a caller of the HTTP API. Redeclare this function to return true if the service or

@@ -3,6 +3,7 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/work.h"
 #include "goakt/actor/lookup.h"
+#include "goakt/actor/message/exposure.h"
 #include "goakt/actor/ports/move.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/quarantine/construction.h"
@@ -530,7 +531,8 @@ void ClusterServices::update_status() {
   std::vector<std::string> unguarded = kinds;
   std::erase_if(unguarded, [this](const std::string& name) {
     const Kind* const kind = kinds_.find(name);
-    return kind == nullptr || (kind->exposure != nullptr && kind->exposure->authorize != nullptr);
+    return kind == nullptr || !goakt::internal::check_readable(kind->exposure) ||
+           kind->exposure->authorize != nullptr;
   });
   std::vector<std::string> durable = kinds;
   std::erase_if(durable, [&](const std::string& name) { return !grains.is_durable(name); });

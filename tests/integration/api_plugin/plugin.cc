@@ -319,6 +319,16 @@ class Shipment final : public goakt::Durable<Parcel> {
   }
 };
 
+// Has indexes and events, and declares nothing about callers.
+class Safe final : public goakt::Durable<Parcel::Address> {
+  void put(const Parcel::Address& address) { record(change() = address); }
+
+ public:
+  static constexpr std::string_view kind = "safe";
+  static constexpr auto handles = goakt::handlers(&Safe::put);
+  static constexpr auto indexes = goakt::indexes("city");
+};
+
 // A Sink that exposes one message.
 class Teller final : public goakt::Actor {
  public:
@@ -388,5 +398,6 @@ GOAKT_PLUGIN("api", plugin) {
   plugin.grain<Vault>();
   plugin.grain<Desk>();
   plugin.grain<Shipment>();
+  plugin.grain<Safe>();
   plugin.actor<Teller>("api.teller");
 }

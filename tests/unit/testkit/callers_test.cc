@@ -104,6 +104,22 @@ struct CarelessClerk final : Clerk {
   }
 };
 
+struct SilentClerk : Clerk {
+  static constexpr auto exposes = goakt::messages<>();
+};
+
+// Opens its events and queries to one service, and takes no calls.
+struct ReadOnlyClerk final : SilentClerk {
+  static bool authorize(const Caller& caller, std::string_view) {
+    return caller.subject() == "token:shop";
+  }
+};
+
+// Has a rule, but has not declared `exposes`.
+struct GuardedPorter final : goakt::Actor {
+  static bool authorize(const Caller&, std::string_view) { return true; }
+};
+
 void application(goakt::Plugin& plugin) {
   plugin.grain<Room>();
   plugin.grain<Porter>();
@@ -210,6 +226,19 @@ TEST_CASE("only authorize opens the events of a kind to end users") {
   CHECK(!check_reader(exposure_of_class<Room>(), kAlice, "attic").has_value());
   CHECK(!check_reader(exposure_of_class<PublicClerk>(), kAlice, "the lobby").has_value());
   CHECK(check_reader(exposure_of_class<Clerk>(), kShop, "the lobby").has_value());
+}
+
+TEST_CASE("nobody reads a kind that exposes nothing, unless authorize opens an empty list") {
+  using goakt::internal::check_reader;
+  using goakt::internal::exposure_of_class;
+  for (const auto* exposure : {exposure_of_class<Porter>(), exposure_of_class<SilentClerk>(),
+                               exposure_of_class<GuardedPorter>()})
+    for (const Caller& caller : {kShop, kAlice, Caller()})
+      CHECK_FALSE(check_reader(exposure, caller, "a").has_value());
+  const auto* const opened = exposure_of_class<ReadOnlyClerk>();
+  CHECK(check_reader(opened, kShop, "a").has_value());
+  CHECK_FALSE(check_reader(opened, Caller::service("token:other"), "a").has_value());
+  CHECK_FALSE(check_reader(opened, Caller(), "a").has_value());
 }
 
 TEST_CASE("a node that lacks the kind leaves the check to the node of the grain") {

@@ -39,14 +39,17 @@ const Exposure& or_default(const Exposure* exposure) {
   return exposure != nullptr ? *exposure : nothing;
 }
 
+bool has_audience(const Exposure* exposure) {
+  const Exposure& rules = or_default(exposure);
+  return rules.messages && (rules.authorize != nullptr || !rules.messages->empty());
+}
+
 }  // namespace
 
 std::string_view audience_of(const Exposure* exposure) {
-  const auto& [exposed, authorize, is_public] = or_default(exposure);
-  if (!exposed) return "none";
-  if (authorize != nullptr) return "authorized";
-  if (exposed->empty()) return "none";
-  return is_public ? "public" : "services";
+  if (!has_audience(exposure)) return "none";
+  if (exposure->authorize != nullptr) return "authorized";
+  return exposure->is_public ? "public" : "services";
 }
 
 bool is_open_to(const Exposure* exposure, const Caller& caller) {
@@ -64,9 +67,22 @@ Status check_caller(const Exposure* exposure, const Caller& caller, std::string_
   return no_access_to(name, caller);
 }
 
+Status check_readable(const Exposure* exposure) {
+  if (has_audience(exposure)) return {};
+  return unexpected(
+      Error(ErrorCode::permission_denied,
+            "the kind exposes nothing, so its states and events are private")
+          .with_hint("to open them without a message, its class must declare static constexpr "
+                     "auto exposes = goakt::messages<>(); and an authorize that admits the "
+                     "readers"));
+}
+
 Status check_reader(const Exposure* exposure, const Caller& caller, std::string_view name) {
-  if (caller.is_user() && or_default(exposure).authorize == nullptr)
+  if (!caller.is_user()) {
+    GOAKT_CHECK(check_readable(exposure));
+  } else if (or_default(exposure).authorize == nullptr) {
     return no_access_to(name, caller);
+  }
   return check_caller(exposure, caller, name);
 }
 

@@ -25,7 +25,7 @@ template <class... M>
 struct MessageList {};
 
 // Lists the messages that an actor exposes. Its other handlers are private. An empty list
-// lets `authorize` open only the events to end users.
+// lets `authorize` open only the events and queries.
 template <class... M>
 constexpr MessageList<M...> messages() {
   return {};
@@ -65,7 +65,10 @@ GOAKT_API bool is_open_to(const Exposure* exposure, const Caller& caller);
 // permission_denied.
 GOAKT_API Status check_caller(const Exposure* exposure, const Caller& caller,
                               std::string_view name);
-// The same for reading its events, which only `authorize` opens to end users.
+// Error: permission_denied if the audience is "none", so that no caller may read states or events.
+GOAKT_API Status check_readable(const Exposure* exposure);
+// Like check_caller(), but for reading the state or the events of the actor. The class must be
+// readable, and only `authorize` opens it to end users.
 GOAKT_API Status check_reader(const Exposure* exposure, const Caller& caller,
                               std::string_view name);
 // Error: permission_denied if messages of that type are private.

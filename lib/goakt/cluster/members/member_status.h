@@ -55,7 +55,7 @@ struct GOAKT_INTERNAL_API MemberStatus {
 
   // The kinds of grains for which it has the class and the role, in lower case.
   std::vector<std::string> grain_kinds = {};
-  // Those of them that declare no `authorize`, so that any member can serve their events.
+  // Those of them that every service may read, so that any member can serve their events.
   std::vector<std::string> unguarded_kinds = {};
   // Those of them that are durable.
   std::vector<std::string> durable_kinds = {};

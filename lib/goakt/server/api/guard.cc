@@ -24,8 +24,8 @@ const Kind* kind_of_grain(const GrainId& grain, const operations::LocalNode& nod
   return kind != nullptr && kind->grain ? kind : nullptr;
 }
 
-// Returns true if other members have the kind, and none of them declares `authorize` for it. The
-// mere absence of that function would open the events as soon as those members are down.
+// Returns true if other members have the kind, and all of them let every service read it. The mere
+// absence of a rule would open the events as soon as those members are down.
 bool is_unguarded_elsewhere(const GrainId& grain, const operations::LocalNode& node) {
   if (node.registry() == nullptr) return false;
   const std::string kind = lower_case(grain.kind());
@@ -58,11 +58,34 @@ OrProblem<void> check_call(const GrainId& grain, const Caller& caller,
   return problem(server::problem_of_ask(allowed.error()).disclosed());
 }
 
+// If this node lacks the kind, check_serves_events() decides for all callers but end users.
+Status check_reader_of(const Kind* kind, const Caller& caller, std::string_view name) {
+  if (kind == nullptr && !caller.is_user()) return {};
+  return goakt::internal::check_reader(exposure_of(kind), caller, name);
+}
+
+// The feed omits the kinds that expose nothing. A reader who names one would wait in vain.
+OrProblem<void> check_kinds_of_feed(const server::Request& request,
+                                    const operations::LocalNode& node) {
+  for (std::string_view rest = request.query_value("kind"); !rest.empty();) {
+    const std::string_view name = rest.substr(0, rest.find(','));
+    rest.remove_prefix(std::min(rest.size(), name.size() + 1));
+    const Kind* const kind = node.kinds().find(name);
+    if (kind == nullptr) continue;
+    if (const Status readable = goakt::internal::check_readable(kind->exposure); !readable)
+      return problem(ProblemDetails(Problem::forbidden, "the kind \"" + kind->name +
+                                                            "\" exposes nothing, so its events "
+                                                            "are private")
+                         .with_hint(readable.error().hint()));
+  }
+  return {};
+}
+
 OrProblem<void> check_read(const GrainId& grain, const Caller& caller,
                            const operations::LocalNode& node) {
   const Kind* const kind = kind_of_grain(grain, node);
-  const Status allowed = goakt::internal::check_reader(exposure_of(kind), caller, grain.name());
-  if (allowed) return {};  // The feed applies check_serves_events().
+  const Status allowed = check_reader_of(kind, caller, grain.name());
+  if (allowed) return {};
   if (kind == nullptr && server::has_newer_member(node)) return problem(lacks_kind(grain, node));
   return problem(server::problem_of_ask(allowed.error()).disclosed());
 }
@@ -85,7 +108,11 @@ OrProblem<void> check_any_actor(const Caller& caller, const operations::LocalNod
 }
 
 OrProblem<void> check_query(const server::Request& request, const operations::LocalNode& node) {
-  if (may_query(request.identity, node.kinds().find(request.param("kind")))) return {};
+  const Kind* const kind = node.kinds().find(request.param("kind"));
+  if (may_query(request.identity, kind)) return {};
+  if (const Status readable = goakt::internal::check_readable(exposure_of(kind));
+      !readable && !request.identity.is_user())
+    return problem(server::problem_of_ask(readable.error()).disclosed());
   return problem(ProblemDetails(Problem::forbidden, "the caller may not query this kind")
                      .with_hint("end users cannot run queries; for others, the function authorize "
                                 "of the kind must admit the empty name"));
@@ -94,7 +121,7 @@ OrProblem<void> check_query(const server::Request& request, const operations::Lo
 }  // namespace
 
 bool may_query(const Caller& caller, const Kind* kind) {
-  return !caller.is_user() && goakt::internal::check_reader(exposure_of(kind), caller, "");
+  return !caller.is_user() && check_reader_of(kind, caller, "").has_value();
 }
 
 OrProblem<void> check_access(const server::Request& request, const operations::LocalNode& node) {
@@ -113,7 +140,7 @@ OrProblem<void> check_access(const server::Request& request, const operations::L
   // A new route is closed to end users until it is listed here.
   if (request.identity.is_user() && request.route_path() != "/v1/openapi.json")
     return problem(Problem::forbidden, "end users can access only individual grains and actors");
-  if (!request.has_query("actor")) return {};
+  if (!request.has_query("actor")) return check_kinds_of_feed(request, node);
   return check_grain(GrainId(request.query_value("actor")), request, node);
 }
 
@@ -128,8 +155,7 @@ server::EventFilter event_filter_of(const server::Request& request,
   if (request.params.contains("kind") || request.has_query("actor")) return {};
   return [&node, caller = request.identity](std::string_view id) {
     const GrainId grain(id);
-    const auto* const exposure = exposure_of(kind_of_grain(grain, node));
-    return goakt::internal::check_reader(exposure, caller, grain.name()).has_value();
+    return check_reader_of(kind_of_grain(grain, node), caller, grain.name()).has_value();
   };
 }
 

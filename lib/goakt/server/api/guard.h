@@ -25,15 +25,15 @@ namespace goakt::api {
 OrProblem<void> check_access(const server::Request& request, const operations::LocalNode& node);
 
 // A node cannot run the `authorize` of a kind that it lacks, so it serves the events of such a kind
-// only if the members that have it declare none. Problems: cluster_unavailable during an update,
-// otherwise kind_not_found.
+// only if the members that have it expose messages and declare no `authorize`. Problems:
+// cluster_unavailable during an update, otherwise kind_not_found.
 OrProblem<void> check_serves_events(const operations::LocalNode& node, std::string_view grain_id);
 
-// Returns true if the caller is no end user, and `authorize` admits it to the kind as a whole, for
-// which the empty name stands. A count or a cursor tells about grains that a page would omit.
+// Returns true if the caller is no end user, and may read the kind as a whole, for which the empty
+// name stands. A count or a cursor tells about grains that a page would omit.
 bool may_query(const Caller& caller, const Kind* kind);
 
-// Returns what removes the events that `authorize` keeps from the caller from a response. It is
+// Returns what removes the events that their kinds keep from the caller from a response. It is
 // empty if check_access() has decided already, and refers to the node.
 server::EventFilter event_filter_of(const server::Request& request,
                                     const operations::LocalNode& node);

@@ -237,7 +237,8 @@ void add_typed_calls(Json& paths, const Kind& kind, const schema::MessageTypes& 
 
 // The kind is open to the caller. See check_reader(), which needs the name of a grain.
 bool may_read_events(const Caller& caller, const Kind& kind) {
-  return kind.durable && (!caller.is_user() || kind.exposure->authorize != nullptr);
+  return kind.durable && goakt::internal::check_readable(kind.exposure).has_value() &&
+         (!caller.is_user() || kind.exposure->authorize != nullptr);
 }
 
 // The message of an event has no schema, because a choice would refuse the types of later versions.
