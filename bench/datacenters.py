@@ -26,6 +26,7 @@ from support import build, ledger, shop
 from support.connections import Connections
 from support.ledger import KIND, TALLY, Transfer
 from support.standby import API_PORT, World, api_of_a_service
+from support.tokens import SERVICE_TOKEN
 from support.waiting import eventually
 
 CLIENTS, WARM_UP = 128, 20
@@ -67,10 +68,11 @@ def measure_calls(stack, options):
 async def activate(host, count):
     async def client():
         for number in numbers:
-            while (await connections.post(f"/v1/grains/{KIND}/{number}/ask", {}, body))[0] != 200:
+            while (await connections.post(f"/v1/grains/{KIND}/{number}/ask", headers, body))[0] != 200:
                 await asyncio.sleep(0.1)
 
     numbers, body = iter(range(count)), json.dumps(ledger.message(None)).encode()
+    headers = {"Authorization": f"Bearer {SERVICE_TOKEN}"}
     with contextlib.closing(Connections(API_PORT, host.socket)) as connections:
         await asyncio.gather(*(client() for _ in range(CLIENTS)))
 

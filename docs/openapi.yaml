@@ -6,7 +6,7 @@ info:
     The administration interface of a node. `goaktctl` uses nothing else.
 
     `x-role` is the role that a request requires: none, viewer, operator or admin. Callers on the unix socket are
-    admin. Callers on the loopback port are viewer by default; a token or client certificate can grant a higher role.
+    admin. Callers on the loopback port are viewer unless the node has credentials; a token or client certificate grants its role.
 
     Within v1, members and enumeration values may be added, but none is removed or renamed. An absent member is
     unknown. Errors are problem documents (RFC 9457) with a stable `code`.
@@ -1184,7 +1184,7 @@ components:
         exposes: {type: array, items: {type: string}, description: the types that the API for applications admits; absent if the kind declares none}
         audience:
           enum: [none, services, authorized, public]
-          description: who may send those types; `authorized` stands for the services and end users that the kind's `authorize` admits
+          description: who may send those types and read the kind; `authorized` stands for the services and end users that the kind's `authorize` admits
         durable:
           type: object
           description: absent unless the kind stores its state

@@ -45,7 +45,7 @@ start_datacenter() {
   goaktd --node.name="$1-1" --system.name=bank --plugins.load="$build/plugins/bank.so" --data.dir="$work/$1" --log.level=warn \
     --admin.listen= --admin.socket="$work/$1.sock" --admin.token-file="$work/tokens" --api.listen="127.0.0.1:${own[0]}" \
     --cluster.enabled=true --discovery.static.hosts="127.0.0.1:${own[1]}" --cluster.discovery-port="${own[1]}" \
-    --cluster.peers-port="${own[2]}" --remoting.port="${own[3]}" \
+    --cluster.peers-port="${own[2]}" --remoting.port="${own[3]}" --remoting.trust-loopback=true \
     --state.engine=postgres --state.postgres.url="$both_servers" \
     --datacenter.enabled=true --datacenter.name="$1" --datacenter.control-plane=etcd --etcd.endpoints="$etcd_url" \
     --datacenter.ttl=6s --datacenter.heartbeat=1s --datacenter.max-staleness=6s >>"$work/$1.log" 2>&1 &

@@ -149,7 +149,6 @@ cat >"$REHEARSAL/goaktd.toml" <<END
 cluster.enabled = true
 tls.dir = "$REHEARSAL/node"
 state.postgres.schema = "$schema"
-admin.loopback-role = "none"
 $(print_settings)
 END
 touch "$REHEARSAL/contexts"

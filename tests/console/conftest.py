@@ -21,7 +21,13 @@ def port():
 
 
 @pytest.fixture
-def flags(folder):
+def closed_flags(folder):
     """The flags of nodes with the bank, the demo kinds and the tokens of an operator and an admin."""
     tokens = token_file_flag(folder / "tokens", {"operator:ada": TOKEN, "admin:grace": ADMIN_TOKEN})
     return (tokens, f"--plugin={build.plugin('bank')}", f"--state.sqlite.path={folder}/bank.db", "--demo.kinds=true")
+
+
+@pytest.fixture
+def flags(closed_flags):
+    """The same, but a visitor who has not signed in is a viewer."""
+    return (*closed_flags, "--admin.loopback-role=viewer")

@@ -114,8 +114,8 @@ def test_a_viewer_reads_all_views_and_names_are_not_markup(folder, page, port, f
         page.shows("root/root-499")
 
 
-def test_the_page_survives_its_node_and_its_token(folder, page, port, flags):
-    flags = (f"--admin.listen=127.0.0.1:{port}", "--admin.loopback-role=none", *flags)
+def test_the_page_survives_its_node_and_its_token(folder, page, port, closed_flags):
+    flags = (f"--admin.listen=127.0.0.1:{port}", *closed_flags)
     with Node(folder / "first", *flags).ready():
         page.driver.get(f"http://127.0.0.1:{port}/ui/#/actors")
         enter_token(page, "wrong")

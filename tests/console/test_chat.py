@@ -139,7 +139,8 @@ def test_two_users_see_each_line_once_while_nodes_fail_and_leave(folder):
     # Without the resolver, no member stops itself if a busy machine makes it suspect the others.
     cluster = Cluster(folder, 3, f"--plugin={build.plugin('chat')}", f"--state.sqlite.path={folder}/chat.db",
                       "--cluster.split-brain.strategy=off", "--api.jwt.issuer=chat-demo", "--api.jwt.audience=chat",
-                      f"--api.jwt.jwks={folder}/jwks.json", "--state.timeout=60s", "--cluster.grain-rebalance-rate=0")
+                      f"--api.jwt.jwks={folder}/jwks.json", "--state.timeout=60s", "--cluster.grain-rebalance-rate=0",
+                      "--remoting.trust-loopback=true")
     cluster.seeds = cluster.gossip[:1]
     with three_nodes(cluster, *([f"--api.listen=127.0.0.1:{port}"] for port in ports)) as nodes, contextlib.ExitStack() as stack:
         eventually("the room is active", lambda: post(nodes[0], "/v1/grains/room/lobby/activate", {})[0] == 200)

@@ -150,7 +150,7 @@ def test_a_restart_is_no_spike_in_the_charts(folder, page):
         page.eventually("new messages count", lambda: change(successor, "/v1/actors/echo/ask", NOTE) or maximum(page, "Messages"))
 
 
-def test_the_console_works_behind_a_proxy_and_with_an_identity_provider(folder, page, port, flags):
+def test_the_console_works_behind_a_proxy_and_with_an_identity_provider(folder, page, port, closed_flags):
     def token(**claims):
         return issuer.token(**{"aud": ADMIN_AUDIENCE, "groups": ["ops"], **claims})
 
@@ -161,7 +161,7 @@ def test_the_console_works_behind_a_proxy_and_with_an_identity_provider(folder, 
         confirm(page, "Ask", r"Reply bank\.Balance")
 
     issuer = Issuer(folder)
-    with Node(folder, f"--admin.listen=127.0.0.1:{port}", *flags, *provider_flags(issuer.file)).ready() as node, TlsProxy(folder, port) as proxy:
+    with Node(folder, f"--admin.listen=127.0.0.1:{port}", *closed_flags, *provider_flags(issuer.file)).ready() as node, TlsProxy(folder, port) as proxy:
         page.driver.get(f"{proxy.url}/ui/#/grain?id=bank.account/alice")
         enter_token(page, token(groups=[]))
         page.shows("grants no role")

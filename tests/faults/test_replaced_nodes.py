@@ -53,7 +53,8 @@ class Service:
         # The flags of the nodes that start from now on.
         self.flags = flags
         self.database, self.ports = database, free_ports(len(SLOTS))
-        self.cluster = Cluster(folder, 2 * len(SLOTS), LONG_TIMEOUT, service_flag(folder), "--cluster.minimum-peers-quorum=2")
+        self.cluster = Cluster(folder, 2 * len(SLOTS), LONG_TIMEOUT, service_flag(folder), "--cluster.minimum-peers-quorum=2",
+                               "--remoting.trust-loopback=true")
         self.numbers = itertools.count()
         # The slot whose node has got SIGTERM in this phase.
         self.stopping = None

@@ -87,7 +87,7 @@ def test_keys_that_cannot_be_fetched_are_a_finding(folder):
     tls.load_cert_chain(certificate, private)
     key, (port,) = Key("first"), free_ports(1)
     operator = Api(port, key.token(aud=ADMIN_AUDIENCE, groups=["ops"]))
-    with KeyServer(tls) as server, Cluster(folder, 1).start(
+    with KeyServer(tls) as server, Cluster(folder, 1, "--remoting.trust-loopback=true").start(
             0, f"--admin.listen=127.0.0.1:{port}", *provider_flags(server.url), f"--admin.jwt.tls.ca={certificate}",
             "--admin.jwt.refresh=100ms") as node:
         check_says(node.ready(), {"jwks": "tokens of operators"})

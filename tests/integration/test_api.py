@@ -348,7 +348,10 @@ def test_a_node_refuses_calls_until_it_has_started(folder):
 
 def test_feed(folder):
     token = new_token(folder, "caller=tally")
-    with serving(folder, f"--admin.token-file={folder}/tokens") as (node, api):
+    reader = new_token(folder, "caller")
+    with serving(folder, f"--admin.token-file={folder}/tokens") as (node, stranger):
+        api = Api(stranger.port, reader)
+
         def events_of(stream):
             return (event for event in map(json.loads, stream) if "cursor" in event)
 
@@ -415,9 +418,9 @@ def test_roles_and_tls(folder):
     tls, with_certificate = (ssl.create_default_context(cafile=certificate) for _ in range(2))
     with_certificate.load_cert_chain(folder / "shop.pem", folder / "shop.key")
     (admin_port,) = free_ports(1)
-    (folder / "node.toml").write_text("", encoding="utf-8")
+    (folder / "node.toml").write_text('[api]\nloopback-role = "caller"\n', encoding="utf-8")
     with serving(folder, f"--admin.token-file={folder}/tokens", f"--admin.tls.cert={certificate}", f"--admin.tls.key={key}",
-                 f"--admin.tls.client-ca={folder}/ca.pem", "--admin.tls.roles=CN=shop:caller=tally", "--admin.loopback-role=none",
+                 f"--admin.tls.client-ca={folder}/ca.pem", "--admin.tls.roles=CN=shop:caller=tally",
                  f"--admin.listen=127.0.0.1:{admin_port}", f"--config={folder}/node.toml") as (node, plain):
         def statuses(token="", context=tls):
             """Of a call to each kind and to an actor that does not exist, and of the admin API."""
@@ -438,7 +441,7 @@ def test_roles_and_tls(folder):
             assert plain.get("/livez").status != 200
 
         assert run_goaktd(f"--admin.token-file={folder}/tokens", "token", "revoke", "caller").returncode == 0
-        (folder / "node.toml").write_text('[api]\nloopback-role = "none"\n', encoding="utf-8")
+        (folder / "node.toml").write_text("", encoding="utf-8")
         node.ctl("config", "reload")
         assert statuses() == statuses(tokens["caller"]) == (401,) * 4
         assert Api(plain.port, tls=tls).get("/readyz").status == 200

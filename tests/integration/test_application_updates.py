@@ -64,7 +64,7 @@ class Member:
 @contextlib.contextmanager
 def old_and_new(folder, before_update=lambda old: None, has_versions=True):
     cluster = Cluster(folder, 2, f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s",
-                      "--cluster.grain-rebalance-rate=0", service_flag(folder))
+                      "--cluster.grain-rebalance-rate=0", service_flag(folder), "--remoting.trust-loopback=true")
     cluster.seeds = cluster.gossip[:1]
     ports = free_ports(2)
 

@@ -36,7 +36,7 @@ def two_nodes(folder):
     issuer, ports, token_file = Issuer(folder), free_ports(2), f"--admin.token-file={folder}/tokens"
     tokens = {name: run_goaktd(token_file, "token", "new", "--role", "caller", "--name", name).stdout.strip() for name in ("shop", "audit")}
     cluster = Cluster(folder, 2, f"--plugin={build.plugin('api_plugin')}", f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s",
-                      token_file, *issuer.flags, "--api.jwt.rate=0", "--cluster.grain-rebalance-rate=0")
+                      token_file, *issuer.flags, "--api.jwt.rate=0", "--cluster.grain-rebalance-rate=0", "--remoting.trust-loopback=true")
     cluster.seeds = cluster.gossip[:1]
     cluster.environment = {"MALLOC_CONF": "junk:free", "MALLOC_PERTURB_": "90"}  # Freed memory is overwritten.
     with contextlib.ExitStack() as running:

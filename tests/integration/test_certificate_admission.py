@@ -33,8 +33,7 @@ class Ports:
         cluster = Cluster(folder, 1, *tls_flags(folder / "nodes", "node"), f"--config={folder}/node.toml",
                           f"--tls.client-ca={folder}/clients/ca.pem", f"--admin.tls.client-ca={folder}/clients/ca.pem",
                           f"--admin.tls.cert={folder}/nodes/node.pem", f"--admin.tls.key={folder}/nodes/node.key",
-                          f"--admin.listen=127.0.0.1:{admin}", f"--api.listen=127.0.0.1:{api}", "--admin.loopback-role=none",
-                          "--api.loopback-role=none")
+                          f"--admin.listen=127.0.0.1:{admin}", f"--api.listen=127.0.0.1:{api}")
         self.node = cluster.start(0)
         head = "HEAD {} HTTP/1.1\r\nHost: localhost\r\n\r\n".format
         # The number of each port, a request, and a part of its successful response.

@@ -168,7 +168,8 @@ def test_calls_are_validated_and_their_costs_are_bounded(folder):
     issuer, ports, token_file = Issuer(folder), free_ports(2), f"--admin.token-file={folder}/tokens"
     token = run_goaktd(token_file, "token", "new", "--role", "caller", "--name", "shop").stdout.strip()
     cluster = Cluster(folder, 2, f"--plugin={build.plugin('api_plugin')}", f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s",
-                      token_file, *issuer.flags, "--state.user-budget=48KiB", "--cluster.grain-rebalance-rate=0")
+                      token_file, *issuer.flags, "--state.user-budget=48KiB", "--cluster.grain-rebalance-rate=0",
+                      "--remoting.trust-loopback=true")
     cluster.seeds = cluster.gossip[:1]
     with contextlib.ExitStack() as running:
         nodes = [running.enter_context(cluster.start(number, f"--api.listen=127.0.0.1:{ports[number]}")).ready() for number in range(2)]

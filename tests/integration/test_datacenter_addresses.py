@@ -84,7 +84,7 @@ def test_an_address_names_the_datacenter_of_a_grain_or_an_actor(folder):
         def start(name):
             (port,) = free_ports(1)
             site = Site(folder, stack, plane, name, 1, *LONG_LEASES, f"--api.listen=127.0.0.1:{port}",
-                        tokens, f"--state.sqlite.path={folder}/{name}.db", plugin="api_plugin")
+                        tokens, "--remoting.trust-loopback=true", f"--state.sqlite.path={folder}/{name}.db", plugin="api_plugin")
             return site.start(0), Api(port, "shop")
 
         (fra, fra_api), (nyc, nyc_api) = start("fra"), start("nyc")

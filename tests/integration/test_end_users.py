@@ -169,7 +169,7 @@ def test_keys_from_a_url_rotate_and_outlast_its_outages(folder):
     tls.load_cert_chain(certificate, private)
     old, new, secret = Key("old"), Key("new"), Key("secret", "HS256")
     (port,) = free_ports(1)
-    with KeyServer(tls) as server, Cluster(folder, 1).start(
+    with KeyServer(tls) as server, Cluster(folder, 1, "--remoting.trust-loopback=true").start(
             0, f"--api.listen=127.0.0.1:{port}", *issuer_flags(server.url), f"--api.jwt.tls.ca={certificate}",
             "--api.jwt.refresh=200ms", "--api.jwt.rate=0") as node:
         node.ready()
@@ -284,7 +284,7 @@ def test_streams_end_with_their_credentials(folder):
                     Api(port, user).get(f"/v1/openapi.json?access_token={user}"),
                     Api(port).get(f"/v1/openapi.json?access_token={user}x"), Api(port).get(f"/nothing?access_token={user}"),
                     Api(admin_port).get(f"/v1/state/events?access_token={user}")]
-        assert [one.status for one in refusals] == [400, 400, 401, 404, 403]
+        assert [one.status for one in refusals] == [400, 400, 401, 404, 401]
         node.stop()
         written = node.log() + node.stderr() + "".join(one.body.decode() for one in refusals)
         assert not any(secret in written for secret in (user.split(".")[2], kept, revoked))

@@ -46,7 +46,8 @@ def test_only_direct_local_requests_are_served_without_credentials(folder):
             return int(client.recv(12, socket.MSG_WAITALL)[-3:])
 
     shop = "https://shop.example"
-    with both_ports(folder, service_flag(folder), f"--api.allowed-origins={shop}") as (node, admin, api):
+    with both_ports(folder, service_flag(folder), "--admin.loopback-role=viewer", "--api.loopback-role=caller",
+                    f"--api.allowed-origins={shop}") as (node, admin, api):
         for client, path in ((api, "/v1/state/events"), (admin, "/v1/actors")):
             assert client.get(path).status == 200
             assert [status_behind_nginx(client.port, one) for one in (path, "/livez")] == [401, 200]
@@ -59,6 +60,27 @@ def test_only_direct_local_requests_are_served_without_credentials(folder):
         assert (api.ask("room/a", "api.Add").status, api.get("/v1/grains/room/a/events?limit=1").status) == (403, 403)
         # A page does not get the rights of the browser's address.
         assert (api.ask("tally/a", "api.Add").status, api.ask("tally/a", "api.Add", {"Origin": shop}).status) == (200, 403)
+
+
+def test_with_tokens_a_local_user_has_only_the_health_checks(folder):
+    with both_ports(folder, service_flag(folder)) as (node, admin, api):
+        assert Api(api.port, SERVICE_TOKEN).ask("ledger/a", "api.Bump").status == 204
+        for refusal in (api.ask("ledger/a", "api.Bump"), api.get("/v1/state/events"), admin.get("/v1/actors"), admin.get("/metrics")):
+            assert refusal.problem() == (401, "unauthenticated") and "token" in refusal.json()["hint"]
+        assert [port.get(path).status for port in (admin, api) for path in ("/livez", "/readyz")] == [200] * 4
+        assert "ledger/a" in node.ctl("ls", "--grains", "-o", "name"), "on the unix socket"
+
+
+def test_a_development_node_trusts_local_users_despite_its_tokens(folder):
+    with both_ports(folder, service_flag(folder), "--dev=1", f"--data.dir={folder}/data") as (_, admin, api):
+        assert (api.ask("ledger/a", "api.Bump").status, admin.get("/v1/actors").status) == (204, 200)
+
+
+def test_a_cluster_with_tokens_needs_tls_even_on_loopback(folder):
+    flags = "--cluster", "--peer=127.0.0.1:3322", f"--data.dir={folder}/data", service_flag(folder)
+    refused = run_goaktd(*flags, "config", "check")
+    assert refused.returncode == 78 and "--admin.token-file: every local user could bypass" in refused.stderr
+    assert run_goaktd(*flags, "--remoting.trust-loopback=true", "config", "check").returncode == 0
 
 
 def test_a_node_with_end_users_cannot_trust_loopback(folder):

@@ -125,13 +125,14 @@ def test_probes_are_not_subject_to_the_rate_limit(folder):
 
 
 def test_a_service_leaves_calls_to_others_and_webhooks_have_a_reserve(folder):
-    with serving(folder, token_file_flag(folder / "tokens", {"caller:other": "other"}), "--api.max-calls=4") as (node, service):
-        calls = []
+    tokens = token_file_flag(folder / "tokens", {"caller:shop": "shop", "caller:other": "other"})
+    with serving(folder, tokens, "--api.max-calls=4") as (node, stranger):
+        service, calls = Api(stranger.port, "shop"), []
         for api, count in ((service, 3), (Api(service.port, "other"), 1)):
             calls += [api.send("POST", "/v1/grains/tally/a/ask/api.Wait", {"file": str(folder / "go")}) for _ in range(count)]
             becomes(lambda: metric(node, IN_FLIGHT), len(calls))
             assert api.ask("tally/b", "api.Add").status == 429
-        assert bump_by_webhook(service, "ledger/a") == 204
+        assert bump_by_webhook(stranger, "ledger/a") == 204
         (folder / "go").touch()
         assert [response_on(call).status for call in calls] == [200] * 4
 

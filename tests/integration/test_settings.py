@@ -84,7 +84,7 @@ def test_a_plugin_by_name_the_names_of_the_admin_port_and_the_bodies_of_end_user
     issuer, plugin = Issuer(folder), pathlib.Path(build.plugin("api_plugin"))
     with Node(folder, f"--plugins.dir={plugin.parent}", f"--plugins.load={plugin.stem}",
               f"--admin.listen=127.0.0.1:{admin}", "--admin.names=ops.example",
-              f"--api.listen=127.0.0.1:{api}", *issuer.flags, "--api.jwt.max-body=2KiB") as node:
+              f"--api.listen=127.0.0.1:{api}", *issuer.flags, "--api.jwt.max-body=2KiB", "--admin.loopback-role=viewer") as node:
         node.ready()
         assert [Api(admin).request("GET", "/v1/actors", headers={"Host": host}).status
                 for host in ("ops.example", "other.example")] == [200, 403]

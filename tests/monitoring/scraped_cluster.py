@@ -89,7 +89,7 @@ class ScrapedCluster:
         flags = ("--cluster.split-brain.strategy=off", "--cluster.bootstrap-timeout=60s",
                  f"--admin.listen=0.0.0.0:{ADMIN_PORT}",
                  f"--admin.tls.cert={certificate}", f"--admin.tls.key={key}", f"--admin.token-file={folder}/tokens",
-                 f"--api.listen=127.0.0.1:{API_PORT}", *flags)
+                 f"--api.listen=127.0.0.1:{API_PORT}", "--api.loopback-role=caller", *flags)
         self.nodes = [start_node(folder, self.hosts, number, flags=flags) for number in range(len(self.hosts))]
         for node in self.nodes:
             wait_for_members(node.ready(), [f"{host.address}:{PORTS['map']}" for host in self.hosts])

@@ -53,7 +53,7 @@ class MeteredCluster(AnchoredCluster):
 
     def __init__(self, folder, size):
         super().__init__(folder, f"--plugin={build.plugin('neighbour_plugin')}", f"--api.listen=127.0.0.1:{API_PORT}",
-                         "--cluster.grain-rebalance-rate=0", "--cluster.balance-work=false",
+                         "--api.loopback-role=caller", "--cluster.grain-rebalance-rate=0", "--cluster.balance-work=false",
                          settings=(f"max_connections={20 * size}", "shared_preload_libraries=pg_stat_statements"))
         self.database.sql("CREATE EXTENSION pg_stat_statements")
         make_authority(folder)

@@ -64,7 +64,7 @@ class SharedCluster:
         seeds = ",".join(f"{host.address}:{PORTS['gossip']}" for host in self.hosts[:number + 1])
         return Node(self.folder / str(number), *(f"--plugin={build.plugin(name)}" for name in PLUGINS), "--cluster.enabled=true",
                     f"--remoting.bind={self.hosts[number].address}", "--remoting.insecure=true", f"--discovery.static.hosts={seeds}",
-                    *self.engine_flags, f"--api.listen=127.0.0.1:{API_PORT}",
+                    *self.engine_flags, f"--api.listen=127.0.0.1:{API_PORT}", "--api.loopback-role=caller",
                     f"--admin.listen=127.0.0.1:{ADMIN_PORT}", "--admin.loopback-role=operator", *flags,
                     environment={"FAULTS_HISTORY": str(self.history), "FAULTS_NODE": str(number)}, preexec_fn=self.hosts[number].enter)
 

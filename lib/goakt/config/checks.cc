@@ -6,6 +6,7 @@
 #include "goakt/base/log.h"
 #include "goakt/base/text.h"
 #include "goakt/config/auto_values.h"
+#include "goakt/config/credentials.h"
 #include "goakt/config/documents.h"
 #include "goakt/config/etcd.h"
 #include "goakt/config/node_keys.h"
@@ -185,16 +186,30 @@ void check_remoting(const Settings& settings, Checks& checks) {
     else if (is_group_address(ip))
       checks.report(key, ip + " is a multicast or broadcast address, to which no node can connect");
   }
-  const std::string exposed = exposed_address(settings);
-  const bool is_protected = !settings.get(kTlsCert).empty() || exposed.empty();
-  if (is_protected || settings.get(kRemotingInsecure) || !is_remoting_enabled(settings) ||
-      !checks.are_valid(kRemotingBind, kRemotingInsecure))
+}
+
+// Whoever can connect to the ports between nodes controls the node.
+void check_access_to_remoting(const Settings& settings, Checks& checks) {
+  if (!settings.get(kTlsCert).empty() || settings.get(kRemotingInsecure) ||
+      !is_remoting_enabled(settings) || !checks.are_valid(kRemotingBind, kRemotingInsecure))
     return;
-  checks.report(exposed == settings.get(kRemotingAdvertise) ? kRemotingAdvertise : kRemotingBind,
-                exposed +
-                    " is reachable from other machines, which requires tls.cert, tls.key and "
-                    "tls.ca; use --tls DIR (see goaktd tls), or if only trusted machines can "
-                    "connect, set remoting.insecure = true");
+  if (const std::string exposed = exposed_address(settings); !exposed.empty()) {
+    checks.report(exposed == settings.get(kRemotingAdvertise) ? kRemotingAdvertise : kRemotingBind,
+                  exposed +
+                      " is reachable from other machines, which requires tls.cert, tls.key and "
+                      "tls.ca; use --tls DIR (see goaktd tls), or if only trusted machines can "
+                      "connect, set remoting.insecure = true");
+    return;
+  }
+  // An authority of nodes without a certificate is an error of its own.
+  const auto credential = credential_setting(settings);
+  if (!credential || *credential == KeyRef(kTlsCa) || settings.get(kRemotingTrustLoopback)) return;
+  // With a database, remoting.insecure would also move the ports from loopback to the network.
+  checks.report(*credential,
+                "every local user could bypass these credentials through the ports between nodes, "
+                "which have no TLS; use --tls DIR (see goaktd tls), or if all users of this "
+                "machine are trusted, set remoting.trust-loopback = true (remoting.insecure = true "
+                "also trusts the network)");
 }
 
 void check_member(const Settings& settings, Checks& checks) {
@@ -365,6 +380,7 @@ std::vector<Diagnostic> find_errors(const Settings& settings, bool check_files,
     checks.report(kStatePostgresSchema, "must have at most 63 characters, and not start with pg_");
   check_memory(settings, checks);
   check_remoting(settings, checks);
+  check_access_to_remoting(settings, checks);
   check_advertised(settings, checks);
   check_cluster(settings, checks);
   check_server_schemes(settings, checks);

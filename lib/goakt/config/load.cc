@@ -3,6 +3,7 @@
 #include "goakt/config/actors.h"
 #include "goakt/config/auto_values.h"
 #include "goakt/config/checks.h"
+#include "goakt/config/credentials.h"
 #include "goakt/config/file.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
@@ -108,6 +109,10 @@ class Loader {
     for (const auto& [name, text] : sources_.flags) read_flag(name, text);
     apply_tls_directory();
     apply_database_defaults();
+    if (credential_setting(settings_) && !sources_.trusts_local_users) {
+      change_default(kAdminLoopbackRole, "none");
+      change_default(kApiLoopbackRole, "none");
+    }
     // Forwarded connections do not arrive on loopback.
     if (const std::string& ip = settings_.get(kRemotingAdvertise); !ip.empty())
       change_default(kRemotingBind, is_ipv6(ip) ? "::" : "0.0.0.0");

@@ -92,9 +92,9 @@ GOAKT_KEY(kRemotingInsecure, "remoting.insecure", flag, .default_value = "false"
           .doc = "allow connections between nodes without TLS on addresses that other machines can "
                  "reach; whoever can connect controls the node")
 GOAKT_KEY(kRemotingTrustLoopback, "remoting.trust-loopback", flag, .default_value = "false",
-          .doc = "if remoting.bind is a loopback address, admin requests that other members "
-                 "forward keep their role without TLS, so that every local user can operate the "
-                 "node; set by --dev")
+          .doc = "if remoting.bind is a loopback address, allow connections between nodes without "
+                 "TLS despite credentials, and let forwarded admin requests keep their role; every "
+                 "local user can then operate the node; set by --dev")
 GOAKT_KEY(kRemotingBind, "remoting.bind", text, .default_value = "127.0.0.1", .form = Form::ip,
           .doc = "IP address on which the node listens for other nodes; 0.0.0.0: the source "
                  "address of the route to a seed or the database, which is the default with the "
@@ -491,13 +491,13 @@ GOAKT_KEY(kTlsClientAuth, "tls.client-auth", flag, .default_value = "true", .rel
 // [admin]
 GOAKT_KEY(kAdminListen, "admin.listen", text, .default_value = "127.0.0.1:4258",
           .form = Form::host_port,
-          .doc = "TCP address of the admin API, read-only without credentials; empty: disabled")
+          .doc = "TCP address of the admin API; empty: disabled")
 GOAKT_KEY(kAdminSocket, "admin.socket", text, .default_value = "auto",
           .doc = "unix socket of the admin API, which grants the admin role; empty: disabled")
 GOAKT_KEY(kAdminLoopbackRole, "admin.loopback-role", text, .default_value = "viewer",
           .choices = "none|viewer|operator|admin", .reload = true,
-          .doc = "role of callers without credentials on loopback; with admin.jwt.jwks, none "
-                 "unless set")
+          .doc = "role of callers without credentials on loopback; unless set, none once any "
+                 "credentials are configured")
 GOAKT_KEY(kAdminTokenFile, "admin.token-file", text, .reload = true,
           .doc = "file of bearer tokens, one ROLE:NAME:SHA256 per line; see goaktd token new")
 GOAKT_KEY(kAdminTlsCert, "admin.tls.cert", text, .reload = true,
@@ -539,7 +539,8 @@ GOAKT_KEY(kApiListen, "api.listen", text, .form = Form::host_port,
           .doc = "TCP address on which applications call grains and actors; empty: disabled")
 GOAKT_KEY(kApiLoopbackRole, "api.loopback-role", text, .default_value = "caller",
           .choices = "none|caller", .reload = true,
-          .doc = "role of callers without credentials on loopback; with api.jwt.jwks, always none")
+          .doc = "role of callers without credentials on loopback; unless set, none once any "
+                 "credentials are configured; with api.jwt.jwks, always none")
 GOAKT_KEY(kApiMaxConnections, "api.max-connections", number, .default_value = "16384", .min = 1,
           .max = 1'000'000,
           .doc = "maximum number of connections; at most 60 % of the limit on open files is used")

@@ -60,6 +60,8 @@ struct Sources {
   std::function<std::vector<Diagnostic>(const Settings&)> extra_checks = {};
   // Returns further warnings about valid settings. Called if `check_files` is set.
   std::function<std::vector<Diagnostic>(const Settings&)> extra_warnings = {};
+  // The loopback roles keep their defaults even if credentials are configured, as with --dev.
+  bool trusts_local_users = false;
 };
 
 // The configuration of a node. It has a valid value for every setting in the node's KeyTable. Value

@@ -439,6 +439,7 @@ config::Sources sources_of(const CommandLine& line, const Kinds& kinds, admin::C
   config::Sources sources;
   sources.keys = kinds.keys();
   sources.presets = line.presets;
+  sources.trusts_local_users = line.is_dev;
   sources.flags = line.flags;
   sources.environment = config::Settings::process_environment;
   for (char** variable = environ; variable != nullptr && *variable != nullptr; ++variable) {

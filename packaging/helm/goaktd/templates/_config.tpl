@@ -38,12 +38,10 @@ ca = "/etc/goaktd/nodes-tls/ca.crt"
 [admin]
 listen = "{{ $any }}:4258"
 socket = "/run/goaktd/admin.sock"
-loopback-role = "none"
 names = {{ include "goaktd.serviceNames" . }}
 token-file = "/etc/goaktd/tokens/tokens"
 tls.cert = "/etc/goaktd/api-tls/tls.crt"
 tls.key = "/etc/goaktd/api-tls/tls.key"
 [api]
 listen = "{{ $any }}:8443"
-loopback-role = "none"
 {{- end }}

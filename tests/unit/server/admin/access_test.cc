@@ -59,12 +59,30 @@ TEST_CASE("the kind of listener decides the role of a caller without credentials
   CHECK(request.role == Role::none);
 }
 
+TEST_CASE("a reload that adds credentials ends the access of local users on both ports") {
+  const ScratchFolder folder;
+  const std::string file = folder / "tokens";
+  std::ofstream(file) << line_of("operator", "ci", "s3cret");
+  for (const PortPolicy& policy : {PortPolicy::admin(), PortPolicy::api()}) {
+    const auto access = must(open_port(settings_with({}), policy));
+    Request request = at(ListenerKind::loopback);
+    identify(*access, request);
+    CHECK(request.role != Role::none);
+    must(access->prepare_reload(settings_with({{"admin.token-file", file}})))();
+    CHECK_FALSE(request.validity.holds());
+    identify(*access, request);
+    CHECK(request.role == Role::none);
+  }
+}
+
 TEST_CASE("each port weighs the listener, the certificate and the token by its policy") {
   const ScratchFolder folder;
   const std::string file = folder / "tokens";
   std::ofstream(file) << line_of("caller", "app", "app") << line_of("viewer", "eye", "eye");
   const auto settings =
       settings_with({{"admin.token-file", file},
+                     {"admin.loopback-role", "viewer"},
+                     {"api.loopback-role", "caller"},
                      {"admin.tls.roles", "CN=ops:operator,CN=app:caller,CN=gone:none"}});
   const auto admin_port = must(open_port(settings));
   const auto api_port = must(open_port(settings, PortPolicy::api()));
@@ -170,7 +188,7 @@ TEST_CASE(
   const ScratchFolder folder;
   const std::string file = folder / "tokens";
   std::ofstream(file) << line_of("operator", "ci", "s3cret");
-  Running running({{"admin.token-file", file}, {"admin.loopback-role", "none"}});
+  Running running({{"admin.token-file", file}});
   auto port = running.by_port();
   CHECK(status_of(port, get("/livez")) == 200);
   const auto refused = call(port, get("/v1/actors"));

@@ -127,11 +127,12 @@ TEST_CASE("a client certificate determines the role, and one of an unknown autho
   nobody.enable_server_certificate_verification(false);
   nobody.set_keep_alive(true);
   for (int i = 0; i < 3; ++i) {  // on one connection
-    const auto look = nobody.Get("/v1/version");
+    const auto look = nobody.Get("/livez");
     REQUIRE(look);
     CHECK(look->status == 200);
   }
-  CHECK(nobody.Post("/v1/actors", spawn, "application/json")->status == 403);
+  CHECK(nobody.Get("/v1/actors")->status == 401);
+  CHECK(nobody.Post("/v1/actors", spawn, "application/json")->status == 401);
 
   httplib::SSLClient ops("127.0.0.1", port, files.folder / "ops.pem", files.folder / "ops.key");
   ops.set_ca_cert_path((files.folder / "ca.pem").c_str());

@@ -39,6 +39,8 @@ std::optional<RoleRule> parse_claim_rule(std::string_view text) {
 
 // Users who come through a proxy on this machine must not gain by omitting their token. With an
 // issuer, the admin API therefore trusts loopback only on request, and the other port never does.
+// Unlike the defaults of the settings, this also holds with --dev, and after a reload has removed
+// the settings of an issuer that is still in use.
 Role admin_loopback_role(const config::Settings& settings, bool has_issuer) {
   const bool expects_tokens = has_issuer || !settings.get(config::kAdminJwtJwks).empty();
   Role role = Role::none;
