@@ -123,9 +123,9 @@ def check_reads(setting):
         return request(setting.node, "GET", "/v1/state")[1]["idempotencyKeys"]
 
     before = keys()
-    assert ask(setting.service, "ledger/a", {}, "read", "api.Add").json() == {"value": 0}
+    assert ask(setting.service, "ledger/a", {}, "read", "api.Count").json() == {"value": 0}
     assert ask(setting.service, "ledger/a", {"amount": 1}, "write", "api.Add").status == 200
-    assert ask(setting.service, "ledger/a", {}, "read", "api.Add").json() == {"value": 1}
+    assert ask(setting.service, "ledger/a", {}, "read", "api.Count").json() == {"value": 1}
     assert keys() == before + 1
 
 

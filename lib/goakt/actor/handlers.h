@@ -39,24 +39,25 @@ namespace internal {
 template <class F>
 struct HandlerTraits;
 
-template <class R, class A, class M, bool kTakesContext>
+template <class R, class A, class M, bool kTakesContext, bool kIsConst>
 struct HandlerShape {
   using Reply = R;
   using ActorType = A;
   using Message = M;
   static constexpr bool takes_context = kTakesContext;
+  static constexpr bool is_const = kIsConst;
 };
 
-#define GOAKT_HANDLER_TRAITS(qualifiers)                                                 \
-  template <class R, class A, class M>                                                   \
-  struct HandlerTraits<R (A::*)(const M&) qualifiers> : HandlerShape<R, A, M, false> {}; \
-  template <class R, class A, class M>                                                   \
-  struct HandlerTraits<R (A::*)(const M&, ReceiveContext&) qualifiers>                   \
-      : HandlerShape<R, A, M, true> {};
-GOAKT_HANDLER_TRAITS()
-GOAKT_HANDLER_TRAITS(const)
-GOAKT_HANDLER_TRAITS(noexcept)
-GOAKT_HANDLER_TRAITS(const noexcept)
+#define GOAKT_HANDLER_TRAITS(is_const, qualifiers)                                                 \
+  template <class R, class A, class M>                                                             \
+  struct HandlerTraits<R (A::*)(const M&) qualifiers> : HandlerShape<R, A, M, false, is_const> {}; \
+  template <class R, class A, class M>                                                             \
+  struct HandlerTraits<R (A::*)(const M&, ReceiveContext&) qualifiers>                             \
+      : HandlerShape<R, A, M, true, is_const> {};
+GOAKT_HANDLER_TRAITS(false, )
+GOAKT_HANDLER_TRAITS(true, const)
+GOAKT_HANDLER_TRAITS(false, noexcept)
+GOAKT_HANDLER_TRAITS(true, const noexcept)
 #undef GOAKT_HANDLER_TRAITS
 
 template <class T>
@@ -208,6 +209,7 @@ struct Behaviour {
     Handler handler;           // called with each message of that type
     const MessageType* reply;  // type of the reply; null if there is none
     bool is_streamed = false;  // the reply is a stream, and `reply` is the type of its elements
+    bool is_const = false;     // the handler is a const member function
   };
 
   const void* list = nullptr;       // passed to the handlers: the HandlerList
@@ -269,7 +271,7 @@ struct HandlerList {
     const MessageType* reply = nullptr;
     if constexpr (!std::is_void_v<Reply>) reply = &message_type<Reply>();
     return {&message_type<typename Traits<I>::Message>(), &HandlerList::template invoke<I>, reply,
-            Content::value};
+            Content::value, Traits<I>::is_const};
   }
 
   // Lists with the same signatures but other functions have the same C++ type. The first one uses

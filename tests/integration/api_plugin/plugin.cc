@@ -170,11 +170,13 @@ class Ledger final : public goakt::Durable<Count> {
     co_return state();
   }
 
+  Count read(const Count&) const { return state(); }
+
  public:
   static constexpr std::string_view kind = "ledger";
   static constexpr auto handles =
-      goakt::handlers(&Ledger::add, &Ledger::bump, &Ledger::fail, &Ledger::wait);
-  static constexpr auto exposes = goakt::messages<Add, Bump, Fail, Wait>();
+      goakt::handlers(&Ledger::add, &Ledger::bump, &Ledger::fail, &Ledger::wait, &Ledger::read);
+  static constexpr auto exposes = goakt::messages<Add, Bump, Fail, Wait, Count>();
 };
 
 // An Add has its reply with the next Bump, and a Fail rejects it.

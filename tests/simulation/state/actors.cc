@@ -109,10 +109,12 @@ struct Errand {
 };
 
 class Subject : public goakt::Durable<google::protobuf::StringValue> {
-  void handle(const Number& number, ReceiveContext& ctx) {
+  // Only a const handler can leave a key unused, but each run decides at random whether it writes.
+  void handle(const Number& number, ReceiveContext& ctx) const {
     const Id letter = letter_of(number.value(), ctx.context().get());
     ledger_.on_handler(letter, ctx.request_id());
-    act(plan(letter, false), ctx);
+    Subject& self = const_cast<Subject&>(*this);
+    self.act(self.plan(letter, false), ctx);
   }
 
   goakt::Task<> handle_slowly(const SlowNumber& number, ReceiveContext& ctx) {
@@ -417,8 +419,8 @@ Status register_durable(goakt::ActorSystem& system, Scene& scene, ActorIndex act
 
 goakt::Message message_of(Scene& scene, Id letter) {
   if (const Id key = scene.ledger.letter(letter).key; key != 0) {
-    goakt::Message message = key % 7 == 0 ? goakt::Message::of(wrap<SlowNumber>(key))
-                                          : goakt::Message::of(wrap<Number>(key));
+    goakt::Message message = has_const_handler(key) ? goakt::Message::of(wrap<Number>(key))
+                                                    : goakt::Message::of(wrap<SlowNumber>(key));
     return std::move(message)
         .with_idempotency_key(std::to_string(key))
         .with_context(goakt::make_context({{std::string(kAttempt), std::to_string(letter)}}));

@@ -112,7 +112,7 @@ bool Ledger::is_read(Id id) const {
   const RunRecord& run = runs_[id - 1];
   const Letter& handled = letter(run.letter);
   return handled.kind == Letter::Kind::ask && !handled.has_side_effect && !run.has_changes() &&
-         !run.refusal;
+         !run.refusal && (has_const_handler(handled.key) || run.forwards);
 }
 
 void Ledger::use_key(Id key, Id run) {

@@ -37,6 +37,11 @@ inline bool has_cached_reads(ActorIndex actor) {
   return actor == 1;
 }
 
+// All letters with one idempotency key go to the same handler.
+inline bool has_const_handler(Id key) {
+  return key % 7 != 0;
+}
+
 inline constexpr Duration kTimeToLive = std::chrono::milliseconds(1'500);
 
 inline bool has_time_to_live(ActorIndex actor) {

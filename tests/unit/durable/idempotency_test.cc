@@ -19,6 +19,8 @@
 namespace durable_test {
 namespace {
 
+using google::protobuf::BytesValue;
+
 // Appends each text to its state. Then it does what `then` says, or replies with the state.
 class Register : public Durable<StringValue> {
   void write(const StringValue& m, ReceiveContext& ctx) {
@@ -36,6 +38,14 @@ class Register : public Durable<StringValue> {
     static_cast<void>(slept);
   }
 
+  void peek(const BytesValue&, ReceiveContext& ctx) const {
+    ++runs;
+    if (then)
+      then(ctx);
+    else
+      ctx.response(state());
+  }
+
   StringValue get(const Read&) const { return state(); }
 
  public:
@@ -43,7 +53,7 @@ class Register : public Durable<StringValue> {
   static inline std::function<void(ReceiveContext&)> then;
   static constexpr std::string_view kind = "journal";
   static constexpr auto handles =
-      handlers(&Register::write, &Register::reply_then_wait, &Register::get);
+      handlers(&Register::write, &Register::reply_then_wait, &Register::peek, &Register::get);
 };
 
 struct BriefRegister final : Register {
@@ -68,6 +78,11 @@ struct KeyFixture : Fixture {
 
   TestAsk<StringValue> begin(const std::string& key, const std::string& text) {
     return kit.begin_ask<StringValue>(actor, with_key(key, text_of(text)), 1min);
+  }
+
+  TestAsk<StringValue> peek(const std::string& key, const Caller& caller = {}) {
+    return kit.begin_ask<StringValue>(
+        actor, Message::of(BytesValue()).with_idempotency_key(key).with_caller(caller), 1min);
   }
 
   std::string ask(const std::string& key, const std::string& text) {
@@ -101,10 +116,18 @@ TEST_CASE_FIXTURE(KeyFixture, "a repetition gets the first reply, also from a la
 }
 
 TEST_CASE_FIXTURE(KeyFixture, "a read stores nothing, and its retry reads again") {
-  CHECK(ask("k", "read") == "");
+  CHECK(peek("k").get().value() == "");
   CHECK(database->connection->status()->keys == 0);
   ask("other", "a");
-  CHECK(ask("k", "read") == "a");
+  CHECK(peek("k").get().value() == "a");
+}
+
+TEST_CASE_FIXTURE(KeyFixture,
+                  "a command that is declined with data is not run by a late duplicate") {
+  CHECK(ask("k", "read") == "");
+  ask("other", "a");
+  CHECK(ask("k", "read") == "");
+  CHECK(Register::runs == 2);
 }
 
 TEST_CASE_FIXTURE(KeyFixture,
@@ -135,7 +158,7 @@ TEST_CASE_FIXTURE(KeyFixture,
   };
   for (int i = 0; i < 2; ++i) {
     auto asked = kit.begin_ask<StringValue>(
-        actor, Message::of(text_of("read")).with_attributes(attributes), 1min);
+        actor, Message::of(BytesValue()).with_attributes(attributes), 1min);
     kit.run();
     REQUIRE(asked.is_done());
   }
@@ -147,7 +170,7 @@ TEST_CASE_FIXTURE(KeyFixture, "a fenced activation does not answer a retry from 
   ask("other", "a");
   const std::string_view id = "cached-register/c";
   REQUIRE(database->connection->load({&id, 1}));
-  CHECK(error("k", "read").is(ErrorCode::state_conflict));
+  CHECK(peek("k").error().is(ErrorCode::state_conflict));
 }
 
 TEST_CASE_FIXTURE(KeyFixture, "stored replies use up the budget of their end user, which refills") {
@@ -159,7 +182,7 @@ TEST_CASE_FIXTURE(KeyFixture, "stored replies use up the budget of their end use
   ask("", std::string(1'000'000, 'x'));
   // Neither reading a large state nor writing it again adds to the database.
   for (int i = 0; i < 17; ++i) call(alice, "", "a").get();
-  for (int i = 0; i < 17; ++i) call(alice, std::to_string(i), "read").get();
+  for (int i = 0; i < 17; ++i) peek(std::to_string(i), alice).get();
   for (int i = 0; i < 17; ++i) call(alice, std::to_string(i), "a").get();
   const int runs = Register::runs;
   CHECK(call(alice, "new", "a").error().is(ErrorCode::budget_exhausted));

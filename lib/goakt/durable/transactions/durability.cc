@@ -317,7 +317,8 @@ Envelope* Durability::begin_handler(Message message, std::optional<IdempotencyKe
              Error(ErrorCode::budget_exhausted).with_hint("state.user-budget sets the limit"));
     return nullptr;
   }
-  handling_ = Handling{.origin = origin, .caller = caller};
+  const Behaviour::Entry* const entry = key ? cell_.behaviour->find(message.get()->type) : nullptr;
+  handling_ = Handling{.origin = origin, .caller = caller, .is_const = entry && entry->is_const};
   keys_.current() = std::move(key);
   return message.release();
 }
@@ -403,10 +404,11 @@ Result<storage::Transaction> Durability::commit(Handling& handling) {
   return changes;
 }
 
-// Returns true if the handler has done nothing but reply to an ask with data. A rejection and an
-// acknowledgement are no reads: they settle a command, which a late duplicate must not apply.
+// Returns true if a const handler has done nothing but reply to an ask with data. A rejection, an
+// acknowledgement and any reply of another handler, such as "not accepted", settle a command, which
+// a late duplicate must not apply.
 bool Durability::is_read(const Handling& handling, const Message& message) const {
-  if (has_made_changes(handling) || handling.has_side_effect ||
+  if (!handling.is_const || has_made_changes(handling) || handling.has_side_effect ||
       origin_kind(handling.origin) != OriginKind::slot || message.attributes().always_stores_key)
     return false;
   const Result<Message>* const reply = gate_.staged_reply(handling.origin);

@@ -140,6 +140,7 @@ class Durability final : public Transactions, public Gate, private DueMessages::
     Caller caller = {};                 // of the message
     bool has_replied = false;           // before a wait
     bool has_side_effect = false;       // a timer, or output other than its reply
+    bool is_const = false;              // The handler could not have made a change in any state.
     Write write = Write::none;
     std::vector<storage::Effect> effects = {};
     std::unique_ptr<Cause> cause = {};  // null until it is needed
