@@ -109,7 +109,7 @@ goakt_planted_fault(tells-overtaken-after-outage ${durability}
 goakt_planted_fault(retry-before-first-commit ${durability}
   "use->needs_lookup" "use->needs_lookup && activation_->unconfirmed() == 0")
 goakt_planted_fault(duplicate-uses-old-lookup durable/transactions/idempotency_keys.cc
-  "looked_up_.erase(key)" "std::size_t()")
+  "looked_up_.erase(key.text)" "std::size_t()")
 goakt_planted_fault(rejection-not-stored ${durability}
   "uses_up_key(*rejection)" "false")
 goakt_planted_fault(unapplied-attempt-uses-key ${durability}

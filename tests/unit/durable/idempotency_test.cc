@@ -454,6 +454,28 @@ TEST_CASE_FIXTURE(KeyFixture, "the key of a webhook lasts for seven days, whatev
   CHECK(database->connection->status()->keys == 0);
 }
 
+TEST_CASE_FIXTURE(KeyFixture,
+                  "the key of a flow outlasts a long outage, unless its kind says otherwise") {
+  std::string after_outage = "a";
+  SUBCASE("the default retention") {}
+  SUBCASE("that of the kind") {
+    actor = start<BriefRegister>("brief");
+    after_outage = "aa";
+  }
+  const auto deliver = [&] {
+    Message order =
+        Message::of(text_of("a"))
+            .with_attributes({.idempotency_key = "orders/1", .always_stores_key = true});
+    return kit.begin_ask<StringValue>(actor, std::move(order), 1min).get().value();
+  };
+  CHECK(deliver() == "a");
+  database->hold();
+  kit.advance(72h);
+  database->resume();
+  kit.advance(500ms);
+  CHECK(deliver() == after_outage);
+}
+
 TEST_CASE_FIXTURE(KeyFixture, "a key outlives the state and the row of its actor") {
   Register::then = [](ReceiveContext&) {};
   error("k", "read");

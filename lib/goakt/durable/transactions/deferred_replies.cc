@@ -39,13 +39,15 @@ void tell_to_retry(const DeferredCall& call, std::uint64_t origin, const char* r
 
 }  // namespace
 
-// A handle is the deadline, the digest and the key as MessagePack values, in base64url.
+// A handle is the deadline, the digest and the key as MessagePack values, in base64url. For a
+// lasting key, a 1 follows.
 std::string DeferredCall::handle() const {
   std::string bytes;
   msgpack::Writer writer(bytes);
   writer.number(static_cast<std::uint64_t>(deadline.time_since_epoch().count()));
   writer.number(digest);
   writer.raw(key);
+  if (is_lasting) writer.number(1);
   return base64url_encode(bytes);
 }
 
@@ -63,14 +65,14 @@ Result<DeferredCall> DeferredCall::of_handle(std::string_view handle) {
     return fail(ErrorCode::invalid_argument,
                 "the handle of a deferred reply must be a text that defer_reply() has written");
   return DeferredCall{WallTime(Duration(static_cast<Duration::rep>(time->number))), hash->number,
-                      std::string(text->bytes)};
+                      std::string(text->bytes), next(msgpack::Type::positive).has_value()};
 }
 
 std::optional<DeferredCall> DeferredCall::of_retry(const Message& retry, const KeyUse& use) {
   const std::optional<WallTime> until = deadline_of_pending(*use.stored);
   if (!until || origin_kind(retry.get()->origin) != OriginKind::slot) return std::nullopt;
   const Result<std::uint64_t> own = matching_digest(use.digest, *use.stored);
-  return own ? std::optional(DeferredCall{*until, *own, use.key}) : std::nullopt;
+  return own ? std::optional(DeferredCall{*until, *own, use.key, use.is_lasting}) : std::nullopt;
 }
 
 // -- The running handler
@@ -82,7 +84,8 @@ void DeferredReplies::defer(std::string& handle) {
                 "goakt::Timespan max_deferral`");
   if (const auto& key = host_.keys.current(); !deferral_)
     deferral_ = DeferredCall{time_after(host_.database_time(), host_.max_deferral),
-                             key ? key->digest : Rng::local()(), key ? key->text : std::string()};
+                             key ? key->digest : Rng::local()(), key ? key->text : std::string(),
+                             key && key->is_lasting};
   std::string own = deferral_->handle();
   // Nobody could complete the call whose handle is overwritten.
   if (!handle.empty() && handle != own)
@@ -115,7 +118,9 @@ void DeferredReplies::commit(const Message& message, storage::Transaction& chang
   for (auto& [call, stored] : std::exchange(completions_, {})) {
     if (const auto entry = waiters_.extract(call))
       for (const Waiter waiter : entry.mapped()) answer(waiter, call, stored);
-    if (!call.key.empty()) host_.keys.overwrite(std::move(call.key), std::move(stored), changes);
+    if (!call.key.empty())
+      host_.keys.overwrite({std::move(call.key), call.digest, call.is_lasting}, std::move(stored),
+                           changes);
   }
 }
 

@@ -22,9 +22,10 @@ namespace goakt::internal {
 // the database. A retry of the ask with the same idempotency key is described by an equal
 // DeferredCall, so the retry can wait for the same reply.
 struct DeferredCall {
-  WallTime deadline;     // for the reply, by the database's clock
-  std::uint64_t digest;  // of the message; random if the call has no key
-  std::string key;       // see stored_key_of(); empty if the call has none
+  WallTime deadline;        // for the reply, by the database's clock
+  std::uint64_t digest;     // of the message; random if the call has no key
+  std::string key;          // see stored_key_of(); empty if the call has none
+  bool is_lasting = false;  // see IdempotencyKeys
 
   // Returns the text that stands for the call in the state of a grain.
   std::string handle() const;

@@ -297,8 +297,9 @@ Envelope* Durability::begin_keyed(Message message) {
     activation_->look_up();
     set_aside(std::move(message));
   } else if (use && !use->stored) {
-    return begin_handler(std::move(message),
-                         IdempotencyKeys::Key{std::move(use->key), use->digest.canonical});
+    return begin_handler(
+        std::move(message),
+        IdempotencyKeys::Key{std::move(use->key), use->digest.canonical, use->is_lasting});
   } else if (const auto call = use ? DeferredCall::of_retry(message, *use) : std::nullopt) {
     use_deferred_replies().resume(message, *call);
   } else if (replay_result(std::move(message), std::move(use), gate_)) {

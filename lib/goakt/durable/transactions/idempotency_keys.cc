@@ -12,29 +12,25 @@ namespace goakt::internal {
 
 namespace {
 
-// Providers retry for days, and the application cannot make them stop earlier.
-constexpr Duration kLeastWebhookRetention = std::chrono::days(7);
-
-// A stored key begins with the id of its caller; see stored_key_of().
-bool is_key_of_webhook(std::string_view key) {
-  static const std::string prefix = Caller::service("webhook:").id();
-  return key.starts_with(prefix);
-}
+constexpr Duration kLeastLastingRetention = std::chrono::days(7);
 
 }  // namespace
 
-// The filter forgets keys after the retention of the kind, which those of webhooks outlast.
-bool IdempotencyKeys::may_be_stored(std::string_view key) const {
-  return is_key_of_webhook(key) || known_.may_contain(key);
+// A flow can have a high rate, so a kind that declares its retention decides for it.
+bool IdempotencyKeys::is_lasting(const Message& keyed) const {
+  static const std::string webhooks = Caller::service("webhook:").id();
+  const MessageAttributes& attributes = keyed.attributes();
+  if (attributes.always_stores_key) return kind_.key_retention.count() <= 0;
+  return attributes.caller && attributes.caller.id().starts_with(webhooks);
 }
 
 Result<KeyUse> IdempotencyKeys::check(const Message& keyed) {
   GOAKT_TRY(const RequestDigest digest, digest_of_keyed(keyed));
-  KeyUse use{stored_key_of(keyed), digest};
+  KeyUse use{stored_key_of(keyed), digest, is_lasting(keyed)};
   if (const auto answer = looked_up_.extract(use.key))
     use.stored = std::move(answer.mapped());
   else
-    use.needs_lookup = may_be_stored(use.key);
+    use.needs_lookup = use.is_lasting || known_.may_contain(use.key);
   return use;
 }
 
@@ -44,7 +40,7 @@ std::vector<std::string> IdempotencyKeys::to_look_up(EnvelopeList& waiting) cons
     Message message(waiting.pop_front());
     if (keys.size() < storage::Lookups::kMaxKeys && !message.idempotency_key().empty() &&
         check_idempotency_key(message.idempotency_key()))
-      if (std::string key = stored_key_of(message); may_be_stored(key))
+      if (std::string key = stored_key_of(message); is_lasting(message) || known_.may_contain(key))
         keys.push_back(std::move(key));
     waiting.push_back(message.release());
   }
@@ -64,20 +60,19 @@ void IdempotencyKeys::on_looked_up(const storage::Lookups& lookups,
 
 void IdempotencyKeys::store(const Result<Message>& result, storage::Transaction& changes) {
   if (std::optional<Key> key = std::exchange(current_, std::nullopt))
-    add(std::move(key->text), encode(key->digest, result), Duration::zero(), changes);
+    add(*key, encode(key->digest, result), Duration::zero(), changes);
 }
 
 void IdempotencyKeys::store_pending(WallTime deadline, storage::Transaction& changes) {
   if (std::optional<Key> key = std::exchange(current_, std::nullopt))
-    add(std::move(key->text), encode_pending(key->digest, deadline), longest_wait(), changes);
+    add(*key, encode_pending(key->digest, deadline), longest_wait(), changes);
 }
 
 std::string IdempotencyKeys::encode(std::uint64_t digest, const Result<Message>& result) const {
   return encode_reply(digest, result, options_.max_size);
 }
 
-void IdempotencyKeys::overwrite(std::string key, std::string stored,
-                                storage::Transaction& changes) {
+void IdempotencyKeys::overwrite(Key key, std::string stored, storage::Transaction& changes) {
   add(std::move(key), std::move(stored), Duration::zero(), changes);
 }
 
@@ -91,16 +86,16 @@ Duration IdempotencyKeys::longest_wait() const {
 
 // A pending key outlasts its deadline, so that a client that keeps retrying gets the error, and
 // does not run the handler again.
-void IdempotencyKeys::add(std::string key, std::string stored, Duration wait,
+void IdempotencyKeys::add(Key key, std::string stored, Duration wait,
                           storage::Transaction& changes) {
-  looked_up_.erase(key);  // A waiting duplicate must not find the key unused, or pending.
+  looked_up_.erase(key.text);  // A waiting duplicate must not find the key unused, or pending.
   Duration after_wait = retention();
-  if (is_key_of_webhook(key))
-    after_wait = std::max(after_wait, kLeastWebhookRetention);
+  if (key.is_lasting)
+    after_wait = std::max(after_wait, kLeastLastingRetention);
   else
-    known_.add(key, clock_.now());
+    known_.add(key.text, clock_.now());
   const Duration kept = Timespan(wait + after_wait);
-  changes.effects.push_back({storage::Effect::Op::reply, std::move(key),
+  changes.effects.push_back({storage::Effect::Op::reply, std::move(key.text),
                              std::chrono::ceil<std::chrono::milliseconds>(kept).count(),
                              std::move(stored)});
 }

@@ -12,7 +12,6 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace goakt::internal {
@@ -22,6 +21,7 @@ namespace goakt::internal {
 struct KeyUse {
   std::string key;  // see stored_key_of()
   RequestDigest digest;
+  bool is_lasting = false;     // see IdempotencyKeys
   bool needs_lookup = false;   // Only the database can tell whether the key is new.
   storage::Found stored = {};  // the result of an earlier message with that key
 };
@@ -31,14 +31,19 @@ struct KeyUse {
 // gets the stored result, and no handler runs.
 //
 // An in-memory filter recognizes most new keys as new. If the filter cannot tell, the message waits
-// for a lookup in the database, and is then checked again. The key of a webhook is kept for at
-// least seven days, and is always looked up. Only the thread that is running the grain may use this
-// object.
+// for a lookup in the database, and is then checked again.
+//
+// Webhooks and flows are retried for days, whatever the application does. Their keys are *lasting*:
+// they are kept for at least seven days, and always looked up, because the filter forgets them
+// earlier.
+//
+// Only the thread that is running the grain may use this object.
 class IdempotencyKeys {
  public:
   struct Key {
     std::string text;
     std::uint64_t digest;  // of the message
+    bool is_lasting;
   };
 
   IdempotencyKeys(const DurableKind& kind, const storage::Options& options, const Clock& clock)
@@ -74,14 +79,14 @@ class IdempotencyKeys {
 
   // Returns the stored form of a result, and overwrites a pending key with that form.
   std::string encode(std::uint64_t digest, const Result<Message>& result) const;
-  void overwrite(std::string key, std::string stored, storage::Transaction& changes);
+  void overwrite(Key key, std::string stored, storage::Transaction& changes);
 
  private:
   Duration retention() const;
   Duration longest_wait() const;  // for a deferred reply
-  bool may_be_stored(std::string_view key) const;
+  bool is_lasting(const Message& keyed) const;
   // The retention of the key begins after `wait`.
-  void add(std::string key, std::string stored, Duration wait, storage::Transaction& changes);
+  void add(Key key, std::string stored, Duration wait, storage::Transaction& changes);
 
   const DurableKind& kind_;
   const storage::Options& options_;
