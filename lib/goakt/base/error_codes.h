@@ -169,7 +169,9 @@ namespace goakt {
   X(cursor_expired, "the events cannot be read from this cursor", page_expired)                    \
   X(index_incomplete, "the index is incomplete", index_incomplete)                                 \
   X(data_deleted, "the key is deleted", wrong_state)                                               \
-  X(idempotency_mismatch, "the idempotency key was used for another message", idempotency_mismatch)
+  X(idempotency_mismatch, "the idempotency key was used for another message",                      \
+    idempotency_mismatch)                                                                          \
+  X(handler_interrupted, "the handler has ended with a temporary error", node_timeout)
 
 // Identifies the cause of an Error. error_text() returns the text of a code.
 enum class ErrorCode : std::uint16_t {

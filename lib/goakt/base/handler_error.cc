@@ -1,5 +1,8 @@
 #include "goakt/base/handler_error.h"
 
+#include "goakt/base/problem/ask_outcome.h"
+#include "goakt/base/problem/problem.h"
+
 #include <string>
 #include <string_view>
 #include <utility>
@@ -10,6 +13,11 @@ namespace {
 
 constexpr std::string_view kHandlerMark = "the receiver's handler has ended with this error";
 
+bool invites_retry(const Error& error) {
+  const int status = http_status(problem_of(error.code()));
+  return (status == 429 || status >= 502) && outcome_of(error) != AskOutcome::unknown;
+}
+
 }  // namespace
 
 Error mark_handler_error(Error error) {
@@ -19,6 +27,7 @@ Error mark_handler_error(Error error) {
     return error;
   std::string hint(error.hint());
   hint.append(hint.empty() ? "" : "; ").append(kHandlerMark);
+  if (invites_retry(error)) error = Error(ErrorCode::handler_interrupted, error.message());
   return std::move(error).with_hint(std::move(hint));
 }
 

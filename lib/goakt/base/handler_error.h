@@ -9,7 +9,9 @@
 // preserve.
 namespace goakt {
 
-// Errors that only handlers cause (user, panic, unhandled) stay as they are.
+// Errors that only handlers cause (user, panic, unhandled) stay as they are. A temporary one whose
+// code says that the message was not handled becomes handler_interrupted, so that C++ callers need
+// not know the mark.
 GOAKT_INTERNAL_API Error mark_handler_error(Error error);
 // Returns true if the error has the mark.
 GOAKT_INTERNAL_API bool is_handler_error(const Error& error);

@@ -1,6 +1,7 @@
 #include "goakt/base/error_codes.h"
 
 #include "goakt/base/errors.h"
+#include "goakt/base/handler_error.h"
 #include "goakt/base/problem/problem.h"
 #include "tests/unit/base/data_file.h"
 
@@ -15,6 +16,22 @@ namespace {
 
 ErrorCode code_at(std::size_t i) {
   return static_cast<ErrorCode>(i);
+}
+
+TEST_CASE("the error of a handler never has a code that invites a retry without a key") {
+  using goakt::ErrorCode;
+  const auto passed_on = [](ErrorCode code) {
+    return goakt::mark_handler_error(goakt::Error(code));
+  };
+  for (const ErrorCode code : {ErrorCode::mailbox_full, ErrorCode::overloaded,
+                               ErrorCode::state_unavailable, ErrorCode::system_shutting_down}) {
+    CHECK(passed_on(code).code() == ErrorCode::handler_interrupted);
+    CHECK_FALSE(passed_on(code).is(code));
+    CHECK(passed_on(code).message() == goakt::error_text(code));
+  }
+  for (const ErrorCode code :
+       {ErrorCode::request_timeout, ErrorCode::permission_denied, ErrorCode::actor_not_found})
+    CHECK(passed_on(code).code() == code);
 }
 
 TEST_CASE("every error has the recorded text, problem, status and exit code") {

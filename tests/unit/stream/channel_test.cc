@@ -54,7 +54,9 @@ TEST_CASE_FIXTURE(Fixture, "the other overflow policies drop an element or fail 
     CHECK(kit.dead_letters().size() == 3);
   }
   const Channel<int> channel(2, Overflow::fail);
-  CHECK(kit.ask_error(writer, writing(numbers(trace, 5), channel)).is(ErrorCode::mailbox_full));
+  const Error passed_on = kit.ask_error(writer, writing(numbers(trace, 5), channel));
+  CHECK(passed_on.is(ErrorCode::handler_interrupted));
+  CHECK(passed_on.message().find("channel is full") != std::string::npos);
   CHECK(rest_of(channel) == Ints{0, 1});
 }
 

@@ -120,7 +120,9 @@ TEST_CASE_FIXTURE(Fixture, "a buffer that overflows follows its policy") {
   CHECK(read(numbers(trace, 5).buffer(2, Overflow::drop_new)) == Ints{0, 1});
   CHECK(read(numbers(trace, 5).buffer(2, Overflow::drop_old)) == Ints{3, 4});
   CHECK(kit.dead_letters().size() == 6);
-  CHECK(read_error(numbers(trace, 5).buffer(2, Overflow::fail)).is(ErrorCode::mailbox_full));
+  const Error passed_on = read_error(numbers(trace, 5).buffer(2, Overflow::fail));
+  CHECK(passed_on.is(ErrorCode::handler_interrupted));
+  CHECK(passed_on.message().find("channel is full") != std::string::npos);
   CHECK(seen == Ints{0, 1});
 }
 

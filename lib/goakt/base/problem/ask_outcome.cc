@@ -17,6 +17,7 @@ AskOutcome outcome_of(const Error& error) {
     case invalid_argument:
     case idempotency_mismatch:
     case state_too_large:
+    case handler_interrupted:
       return AskOutcome::answered;
     case permission_denied:
     case invalid_grain_identity:

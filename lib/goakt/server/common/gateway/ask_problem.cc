@@ -14,7 +14,8 @@ namespace {
 
 Problem problem_of_answer(const Error& error) {
   // The request was valid, so invalid_message is about the reply.
-  if (is_handler_error(error) || error.code() == ErrorCode::invalid_message)
+  if (is_handler_error(error) || error.code() == ErrorCode::invalid_message ||
+      error.code() == ErrorCode::handler_interrupted)
     return Problem::actor_error;
   return problem_of(error.code());
 }
