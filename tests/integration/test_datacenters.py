@@ -59,6 +59,8 @@ def check_names_fall_back_only_if_not_found(node, fra, nyc):
     node.ctl("stop", "c", "-y", code=3)
     node.ctl("stop", "c@nyc", "-y")
     eventually("it has stopped", lambda: status_of(node, "/v1/actors/c@nyc") == 404)
+    for target, code in ("actor/c@nyc", 0), ("actor/cc@nyc", 3), ("dc/nyx", 3):
+        node.ctl("wait", target, "--for", "gone", code=code)
 
 
 def check_what_operators_see(node):
@@ -100,6 +102,8 @@ def check_two_datacenters(folder, kind):
         check_drain_outlasts_the_leader(follower, first)
         last.stop()
         wait_for(follower, fra=2)
+        follower.ctl("wait", "dc/busnyc", "--for", "gone")
+        follower.ctl("wait", "dc/nyc", "--for", "gone")
         follower.stop()
 
 
