@@ -1,6 +1,7 @@
 #include "goakt/node/internal/datacenter_setup.h"
 
 #include "goakt/actor/ports/remote.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/cluster/datacenter/actor_finder.h"
 #include "goakt/cluster/datacenter/datacenter_placer.h"
 #include "goakt/cluster/datacenter/datacenters.h"
@@ -94,9 +95,16 @@ void start_datacenters(const operations::LocalNode& node,
   node.cluster()->authority.view()->on_change([weak = std::weak_ptr(datacenters)] {
     if (const auto known = weak.lock()) known->members_changed();
   });
-  const auto add_event = [&node, &events](const std::string& id, std::string_view state) {
+  const auto add_event = [&node, &events, &all = *datacenters](const std::string& id,
+                                                               std::string_view state) {
     node.datacenter_role()->wake();
-    events.add("dc.changed", id, std::string(state));
+    telemetry::EventRecord event{0, SystemClock::instance().wall(), "dc.changed", id,
+                                 std::string(state)};
+    // Commands also accept the name, which is no longer known when the datacenter has gone.
+    const datacenter::Snapshot now = all.snapshot();
+    for (const auto& record : now.records)
+      if (record.id == id) event.data = Json().set("name", record.datacenter.name).dump();
+    events.add(std::move(event));
   };
   datacenters->start({[&node] { return datacenter_members(node); }, add_event});
   node.datacenter_role()->start();

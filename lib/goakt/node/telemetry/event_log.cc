@@ -2,6 +2,7 @@
 
 #include "goakt/actor/lookup.h"
 #include "goakt/base/errors.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/limits.h"
 #include "goakt/durable/activities/activity_metrics.h"
@@ -166,7 +167,11 @@ void EventLog::add(EventRecord record) {
   // These also concern actors that have run on other nodes, such as one that is quarantined.
   if (record.type.starts_with("actor.") || record.type.starts_with("grain."))
     records_->note_actor(exact_name_of_subject(record.actor));
-  if (record.type == "dc.changed") records_->places.add("dc/" + record.actor);
+  if (record.type == "dc.changed") {
+    records_->places.add("dc/" + record.actor);
+    if (const auto data = Json::parse(record.data))
+      records_->places.add("dc/" + data->text("name"));
+  }
   records_->append(std::move(record));
 }
 
