@@ -144,6 +144,7 @@ def test_a_quarantine_outlasts_restarts_until_the_actor_is_removed(folder, etcd)
         assert "would remove hooked" in node.ctl("stop", "hooked", "--dry-run")
         assert node.ctl("quarantine", "list", "-o", "name").split() == ["actor/hooked"]
         node.ctl("stop", "hooked", "-y")
+        node.ctl("wait", "actor/hooked", "--for", "gone")
         assert not quarantined(node) and "hooked" not in etcd.actor_names()
         node.ctl("spawn", "hooked", "--kind", "demo.echo")
 
