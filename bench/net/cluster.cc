@@ -26,7 +26,7 @@ constexpr std::size_t kNodes = 3;
 
 // Returns true if the node owns partitions and none is moving, or if there is no map.
 bool has_its_partitions(const operations::LocalNode& node) {
-  const dmap::MapService* map = node.cluster()->registry->map;
+  const dmap::MapService* map = node.cluster()->registry.map;
   if (map == nullptr) return true;
   const auto partitions = map->status().partitions;
   return std::ranges::all_of(partitions, [](const auto& one) { return one.owners.size() == 1; }) &&
