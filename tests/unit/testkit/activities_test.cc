@@ -80,6 +80,64 @@ TEST_CASE("an activity has one result if its node crashes before, during or afte
   }
 }
 
+class Wallet final : public goakt::Durable<Count> {
+  Count pay(const Book& m) {
+    if (m.value()) change().set_value(state().value() + 1);
+    return state();
+  }
+
+ public:
+  static constexpr std::string_view kind = "wallet";
+  static constexpr auto handles = goakt::handlers(&Wallet::pay);
+};
+
+const goakt::GrainOf<Wallet> kWallet("ann");
+
+// Its first attempt pays, but does not learn of that. The next one follows after five minutes.
+struct Pay {
+  static constexpr std::string_view kind = "pay";
+
+  goakt::Task<goakt::Result<Count>> run(const Book& m, goakt::ActivityContext& ctx) {
+    auto payment = goakt::with_key(ctx.id(), m);
+    auto paid = co_await ctx.ask<Count>(kWallet, std::move(payment), 5s);
+    if (ctx.attempt() > 1) co_return paid;
+    co_return goakt::unexpected(
+        goakt::retry_after(goakt::Error::user("test.Lost", "no reply"), 5min));
+  }
+};
+
+class Purchase final : public goakt::Durable<Count> {
+  Count buy(const Book& m) {
+    if (m.value()) start<Pay>(this, "payment", m);
+    return state();
+  }
+
+  void paid(const Count& payments) { change() = payments; }
+
+  void accepted(const goakt::ActivityAccepted&) { change().set_value(-2); }
+
+  void failed(const goakt::ActivityFailed&) { change().set_value(-1); }
+
+ public:
+  static constexpr std::string_view kind = "purchase";
+  static constexpr auto handles =
+      goakt::handlers(&Purchase::buy, &Purchase::paid, &Purchase::accepted, &Purchase::failed);
+};
+
+TEST_CASE("the key of an activity's ask outlasts the usual retention") {
+  TestCluster cluster(1, {.nodes = 1, .settings = {{"state.key-retention", "1m"}}},
+                      [](goakt::Plugin& plugin) {
+                        plugin.grain<Wallet>();
+                        plugin.grain<Purchase>();
+                        plugin.activity<Pay>({.attempts = 2});
+                      });
+  const goakt::GrainOf<Purchase> purchase("book");
+  cluster.node(0).ask(purchase, booking());
+  cluster.advance(6min);
+  CHECK(cluster.node(0).ask(purchase, Book()).value() == 1);
+  CHECK(cluster.node(0).ask(kWallet, Book()).value() == 1);
+}
+
 TEST_CASE("a node that stops hands its attempts over without waiting for their timeout") {
   int calls = 0;
   TestCluster cluster(1, {}, with_activity);

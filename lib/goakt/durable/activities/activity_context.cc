@@ -98,6 +98,13 @@ bool internal::is_postponement(const Error& error) {
   return find_mark(error, kPostponementMark) != nullptr && !is_final_error(error);
 }
 
+void internal::make_key_lasting(Message& message) {
+  if (message.idempotency_key().empty()) return;
+  MessageAttributes attributes = message.attributes();
+  attributes.always_stores_key = true;
+  message = std::move(message).with_attributes(std::move(attributes));
+}
+
 void internal::finish_call(std::uint64_t origin, Result<Message> result) {
   if (result)
     complete(origin, result->release());

@@ -15,6 +15,7 @@
 #include <stop_token>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 
 namespace goakt {
@@ -59,6 +60,8 @@ struct AttemptInfo {
 
 // Ends the wait of that origin, unless it is over. Thread-safe.
 GOAKT_API void finish_call(std::uint64_t origin, Result<Message> result);
+// Lets the receiver keep the idempotency key of the message, if it has one, as that of a flow.
+GOAKT_API void make_key_lasting(Message& message);
 
 // An awaitable that starts an operation which reports its result through a callback. The awaiting
 // coroutine handler resumes with that result.
@@ -147,9 +150,11 @@ class GOAKT_API ActivityContext {
     return handler().offload(std::forward<F>(task));
   }
 
-  // As ReceiveContext::ask.
+  // As ReceiveContext::ask. An attempt can be repeated after a long outage, so a durable grain
+  // keeps an idempotency key for seven days, unless its class declares key_retention.
   template <class R = internal::AsListed, class M, Addressable To>
   auto ask(const To& to, M&& message, Timespan timeout) {
+    if constexpr (std::is_base_of_v<Message, M>) internal::make_key_lasting(message);
     return handler().template ask<R>(to, std::forward<M>(message), timeout);
   }
 

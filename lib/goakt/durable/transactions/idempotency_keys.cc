@@ -16,7 +16,7 @@ constexpr Duration kLeastLastingRetention = std::chrono::days(7);
 
 }  // namespace
 
-// A flow can have a high rate, so a kind that declares its retention decides for it.
+// Flows and activities can have high rates, so a kind that declares its retention decides for them.
 bool IdempotencyKeys::is_lasting(const Message& keyed) const {
   static const std::string webhooks = Caller::service("webhook:").id();
   const MessageAttributes& attributes = keyed.attributes();
