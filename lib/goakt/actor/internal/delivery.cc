@@ -231,6 +231,10 @@ void deliver_held(System& system, const Pid& to, Message message) {
       push_to_inbox(*cell, PidAccess::generation(to), message.get()))
     return static_cast<void>(message.release());
   const NonBlockingScope non_blocking;
+  // The message has its memory already, and its sender can no longer wait.
+  if (may_wait_for(to, message))
+    return static_cast<void>(
+        deliver_now(to, message.release(), Refused::dead_letter, MemoryCheck::passed));
   deliver_or_dead_letter(system, to, message.release());
 }
 
