@@ -198,7 +198,8 @@ std::optional<ProblemDetails> check_role(const Request& request, Role required) 
   if (request.role >= required) return std::nullopt;
   if (request.role == Role::none)
     return missing_credentials(request).with_hint(
-        "use a token (--token-file FILE), a certificate (--tls DIR) or the node's unix socket");
+        "use a token (--token-file FILE, or Authorization: Bearer) of a role other than caller, a "
+        "certificate (--tls DIR) or the node's unix socket");
   return ProblemDetails(Problem::forbidden,
                         "this needs the role " + std::string(role_name(required)) +
                             ", the caller has " + std::string(role_name(request.role)))

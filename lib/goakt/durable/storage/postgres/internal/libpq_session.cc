@@ -237,9 +237,9 @@ Result<std::unique_ptr<Session>> Session::open(const Target& target, TimeLimit l
     const bool negotiates_tls = PQstatus(connection) == CONNECTION_SSL_STARTUP;
     step = PQconnectPoll(connection);
     if (step == PGRES_POLLING_FAILED && negotiates_tls && started->verifies_by_default)
-      return session->failure(
-          ErrorCode::state_unavailable,
-          one_line(PQerrorMessage(connection)) + "; " + std::string(kVerificationRemedies));
+      return session->failure(ErrorCode::state_unavailable,
+                              std::string(kVerificationRemedies) +
+                                  " (libpq: " + one_line(PQerrorMessage(connection)) + ")");
   }
   if (step != PGRES_POLLING_OK || PQsetnonblocking(connection, 1) != 0 ||
       PQenterPipelineMode(connection) == 0)
