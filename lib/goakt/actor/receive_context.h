@@ -520,7 +520,7 @@ class GOAKT_API ReceiveContext {
   void unbecome_stacked();
   // Moves this message to the stash, to be handled after unstash(). Requires
   // SpawnOptions::stashing. If the stash takes too much memory (MemoryLimits::refuse_percent), it
-  // rejects the message with mailbox_full instead.
+  // rejects the message instead, and a caller gets handler_interrupted.
   void stash();
   // Appends the oldest stashed message to the mailbox. Calls err() if the stash is empty.
   void unstash();

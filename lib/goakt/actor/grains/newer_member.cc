@@ -76,8 +76,7 @@ bool has_unknown_fields(const Message& message) {
 }
 
 Status check_stored_fields(const Message& message) {
-  const WireCodec* const codec = message.type().codec;
-  if (message.is<UnknownMessage>() || codec == nullptr || codec->as_protobuf == nullptr ||
+  if (message.is<UnknownMessage>() || message.type().codec == nullptr ||
       !has_unknown_fields(message))
     return {};
   return fail(ErrorCode::invalid_message,

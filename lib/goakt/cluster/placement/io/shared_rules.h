@@ -49,7 +49,7 @@ class GOAKT_INTERNAL_API SharedRules {
   // Returns the rules that were last read or written. Never null.
   std::shared_ptr<const PlacementRules> cached() const;
   // Each part of the rules has a budget of bytes, so that it cannot take the room of another part.
-  // A change cannot exceed one, but a merge or a member of release 3.0 can. Returns which parts of
+  // A change cannot exceed one, but a merge can. Returns which parts of
   // cached() are too large, with the remedies, or an empty text.
   std::string budget_problem() const;
   // Brings cached() up to date, unless an earlier call is still doing so.
