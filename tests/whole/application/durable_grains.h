@@ -122,6 +122,7 @@ class Source final : public goakt::Durable<Number> {
   static constexpr auto handles =
       goakt::handlers(&Source::step, &Source::begin, &Source::reminded, &Source::echoed,
                       &Source::accepted, &Source::failed);
+  static constexpr auto exposes = goakt::messages<Step>();  // so that its events can be followed
   static constexpr auto indexes = goakt::indexes("value");
 };
 
