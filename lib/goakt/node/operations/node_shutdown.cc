@@ -2,6 +2,7 @@
 
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/ports/local_actors.h"
+#include "goakt/actor/system.h"
 #include "goakt/base/async/cancellation.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/cluster/members/current_view.h"
