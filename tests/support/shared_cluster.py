@@ -141,8 +141,9 @@ class SharedCluster:
             yield
         finally:
             tasks = list(self.tasks)
-            for task in tasks:
-                task.cancel()
+            # In Python 3.11, a timeout that ends at the same moment can swallow a cancellation.
+            while running := [task for task in tasks if task.cancel()]:
+                await asyncio.wait(running, timeout=1)
             outcomes = await asyncio.gather(*tasks, return_exceptions=True)
             for connections in self.api + self.admin:
                 connections.close()
