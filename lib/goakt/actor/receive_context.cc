@@ -122,7 +122,14 @@ using internal::extension_or_null;
 
 Pid ReceiveContext::sender() const {
   if (envelope_ == nullptr) return {};
-  if (!is_ask()) return internal::keep_handle(internal::sender_of(envelope_->origin));
+  if (!is_ask()) {
+    // Replies to local senders are frequent, and must not pay for a call.
+    const Pid teller = internal::sender_of(envelope_->origin);
+    const internal::Cell* const cell = internal::PidAccess::cell(teller);
+    if (GOAKT_UNLIKELY(cell != nullptr && cell->has(internal::kRemote)))
+      internal::keep_handle(teller);
+    return teller;
+  }
   const Pid asker =
       (outcome_ & Access::kAnswered) != 0 ? answered_ : internal::sender_of(envelope_->origin);
   // An ask from another node always has an asker, which stands in if no actor has sent it.

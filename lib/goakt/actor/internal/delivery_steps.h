@@ -54,7 +54,8 @@ inline Status enqueue(Cell& cell, std::uint32_t generation, Envelope* message) {
 }
 
 // If the actor is idle, schedules it with this message, which bypasses the inbox.
-inline bool enqueue_if_idle(Cell& cell, std::uint32_t generation, Envelope* message) {
+[[gnu::always_inline]] inline bool enqueue_if_idle(Cell& cell, std::uint32_t generation,
+                                                   Envelope* message) {
   if (!cell.inbox.seems_idle() || !cell.inbox.try_activate(generation)) return false;
   enqueue_received(cell, message);
   cell.system->dispatcher.schedule(cell);
