@@ -6,6 +6,7 @@
 #include "goakt/actor/internal/dispatch/lane.h"
 #include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/message/as_protobuf.h"
 #include "goakt/actor/message/type.h"
 #include "goakt/base/assert.h"
 #include "goakt/base/limits.h"
@@ -29,10 +30,7 @@ constexpr std::int64_t kStrictAfterRefusalMs = 60'000;
 std::uint64_t estimated_memory_of(const Envelope& message) {
   const MessageType& type = *message.type;
   const std::uint64_t fixed = sizeof(Envelope) + (type.is_inline ? 0 : type.size);
-  if (type.codec != nullptr) {
-    const void* const value = type.codec->as_protobuf(message.value());
-    return fixed + static_cast<const google::protobuf::Message*>(value)->ByteSizeLong();
-  }
+  if (const auto* const protobuf = as_protobuf(message)) return fixed + protobuf->ByteSizeLong();
   if (const auto* const unknown = message.as<UnknownMessage>())
     return fixed + unknown->bytes.size();
   return fixed + (type.destroy != nullptr ? kAssumedOwnedBytes : 0);

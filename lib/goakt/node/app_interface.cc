@@ -1,6 +1,7 @@
 #include "goakt/node/app_interface.h"
 
 #include "goakt/actor/handlers.h"
+#include "goakt/actor/message/as_protobuf.h"
 #include "goakt/actor/message/envelope.h"
 #include "goakt/base/hash.h"
 #include "goakt/durable/activities/activity_factory.h"
@@ -121,8 +122,7 @@ const google::protobuf::Descriptor* protobuf_descriptor_of(const MessageType* ty
     return nullptr;
   const Result<Message> example = Message::of_type(*type);
   if (!example) return nullptr;
-  const void* const message = type->codec->as_protobuf(example->value());
-  return static_cast<const google::protobuf::Message*>(message)->GetDescriptor();
+  return goakt::internal::as_protobuf(*example->get())->GetDescriptor();
 }
 
 AppInterface interface_of(const Kinds& kinds) {

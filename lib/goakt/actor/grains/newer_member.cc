@@ -11,6 +11,7 @@
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/message/as_protobuf.h"
 
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/message.h>
@@ -59,9 +60,8 @@ bool has_newer_member(const Cell& grain, std::string_view type) {
 
 bool is_for_newer_member(const Cell& grain, const Message& message) {
   if (!grain.system->ports.grains) return false;
-  const WireCodec* const codec = message.type().codec;
   const bool is_unknown = message.is<UnknownMessage>();
-  if (!is_unknown && (codec == nullptr || codec->as_protobuf == nullptr)) return false;
+  if (!is_unknown && as_protobuf(*message.get()) == nullptr) return false;
   if (!has_newer_member(grain, message.type_name())) return false;
   if (is_unknown) return grain.behaviour->find(&message.type()) == nullptr;
   if (grain.behaviour->find(&message.type()) == nullptr &&
@@ -71,8 +71,7 @@ bool is_for_newer_member(const Cell& grain, const Message& message) {
 }
 
 bool has_unknown_fields(const Message& message) {
-  const void* const value = message.type().codec->as_protobuf(message.value());
-  return has_new_fields(*static_cast<const google::protobuf::Message*>(value));
+  return has_new_fields(*as_protobuf(*message.get()));
 }
 
 Status check_stored_fields(const Message& message) {

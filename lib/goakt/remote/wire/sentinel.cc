@@ -1,5 +1,6 @@
 #include "goakt/remote/wire/sentinel.h"
 
+#include "goakt/actor/message/as_protobuf.h"
 #include "goakt/base/formats/big_endian.h"
 #include "goakt/remote/wire/internal/delivery_envelope.h"
 #include "goakt/remote/wire/internal/protobuf_message.h"
@@ -44,7 +45,7 @@ std::optional<Message> unpack(const google::protobuf::Any& any) {
 
 Status pack(const Message& message, google::protobuf::Any& any) {
   if (!message) return invalid_sentinel("an asynchronous request or reply without a message");
-  if (internal::as_protobuf(message) == nullptr && !message.is<UnknownMessage>())
+  if (goakt::internal::as_protobuf(*message.get()) == nullptr && !message.is<UnknownMessage>())
     return invalid_sentinel(std::string(message.type_name()) +
                             " is not a protobuf message; asynchronous requests support no others");
   GOAKT_TRY(*any.mutable_value(), message.serialize());

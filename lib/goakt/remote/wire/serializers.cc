@@ -1,5 +1,6 @@
 #include "goakt/remote/wire/serializers.h"
 
+#include "goakt/actor/message/as_protobuf.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/formats/type_names.h"
 #include "goakt/remote/wire/internal/protobuf_message.h"
@@ -70,7 +71,7 @@ Status Serializers::add(PayloadType type) {
 
 Result<OutgoingPayload> Serializers::encode(const Message& message) const {
   if (!message) return not_serializable("remote: message must implement proto.Message");
-  if (const auto* protobuf = internal::as_protobuf(message)) {
+  if (const auto* protobuf = goakt::internal::as_protobuf(*message.get())) {
     const MessageType& type = message.type();
     return type.is_marked ? OutgoingPayload::of(*protobuf)
                           : OutgoingPayload::of(*protobuf, type.name);

@@ -53,10 +53,4 @@ std::optional<Message> protobuf_message(std::string_view type_name, std::string_
   return Message::make<UnknownMessage>(std::move(name), std::string(bytes));
 }
 
-const google::protobuf::Message* as_protobuf(const Message& message) {
-  const WireCodec* codec = message.type().codec;
-  if (codec == nullptr || codec->as_protobuf == nullptr) return nullptr;
-  return static_cast<const google::protobuf::Message*>(codec->as_protobuf(message.value()));
-}
-
 }  // namespace goakt::wire::internal

@@ -14,7 +14,4 @@ namespace goakt::wire::internal {
 // if the bytes are invalid.
 std::optional<Message> protobuf_message(std::string_view type_name, std::string_view bytes);
 
-// Returns the value of the message as its protobuf base class, or null if it is of another type.
-const google::protobuf::Message* as_protobuf(const Message& message);
-
 }  // namespace goakt::wire::internal

@@ -1,0 +1,18 @@
+#pragma once
+
+#include "goakt/actor/message/envelope.h"
+
+namespace google::protobuf {
+class Message;
+}
+
+namespace goakt::internal {
+
+// Returns the value of the message as its protobuf base class, or null if it is of another type.
+inline const google::protobuf::Message* as_protobuf(const Envelope& message) {
+  const WireCodec* const codec = message.type->codec;
+  if (codec == nullptr || codec->as_protobuf == nullptr) return nullptr;
+  return static_cast<const google::protobuf::Message*>(codec->as_protobuf(message.value()));
+}
+
+}  // namespace goakt::internal
