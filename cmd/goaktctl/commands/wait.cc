@@ -313,7 +313,8 @@ class WaitLoop {
     if (known == Recollection::none)
       return session_.fail(Exit::not_found, "not-found",
                            o_.target + " does not exist, and has not ended recently",
-                           "check the spelling");
+                           "check the spelling; a node remembers the last 32,768 names that have "
+                           "started or ended, until it restarts");
     if (known == Recollection::unknowable)
       session_.info("warning: " + printable(o_.target) +
                     " may be misspelt, because a node cannot tell whether it has ever run there");
