@@ -137,6 +137,9 @@ paths:
     delete: {tags: [actor], operationId: stop, x-role: operator, summary: "Stops an actor and waits until it has stopped, or removes one that is quarantined or waits for a node", parameters: [{$ref: "#/components/parameters/dryRun"}, {name: ifExists, in: query, schema: {type: boolean}}], responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: the actor has stopped}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/actors/{name}/restart: {parameters: [{$ref: "#/components/parameters/name"}], post: {tags: [actor], operationId: restart, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Restarts an actor, responses: {"200": {$ref: "#/components/responses/ActorOrPlan"}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/actors/{name}/reinstate: {parameters: [{$ref: "#/components/parameters/name"}], post: {tags: [actor], operationId: reinstate, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Reinstates a suspended actor, responses: {"200": {$ref: "#/components/responses/ActorOrPlan"}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/actors/{name}/suspend: {parameters: [{$ref: "#/components/parameters/name"}], post: {tags: [actor], operationId: suspend, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Suspends an actor, whose messages then wait", responses: {"200": {$ref: "#/components/responses/ActorOrPlan"}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/actors/{name}/mailbox: {parameters: [{$ref: "#/components/parameters/name"}], get: {tags: [actor], operationId: getMailbox, x-role: viewer, summary: "The messages that wait for an actor; 504 if its handler does not return", parameters: [{name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 20}}, {name: bodies, in: query, description: needs the role operator, schema: {type: boolean}}], responses: {"200": {description: mailbox, content: {application/json: {schema: {$ref: "#/components/schemas/Mailbox"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/actors/{name}/mailbox/purge: {parameters: [{$ref: "#/components/parameters/name"}], post: {tags: [actor], operationId: purgeMailbox, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Turns the waiting messages into dead letters; 409 if some could not be replayed", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/PurgeRequest"}}}}, responses: {"200": {description: result, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Purge"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/actors/{name}/passivate: {parameters: [{$ref: "#/components/parameters/name"}], post: {tags: [actor], operationId: passivate, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Passivates an actor; responds with its last data and the state passivated, responses: {"200": {$ref: "#/components/responses/ActorOrPlan"}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/actors/{name}/passivation: {parameters: [{$ref: "#/components/parameters/name"}], post: {tags: [actor], operationId: passivation, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Pauses or resumes the passivation of an actor, requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/PassivationRequest"}}}}, responses: {"200": {$ref: "#/components/responses/ActorOrPlan"}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/actors/{name}/move: {parameters: [{$ref: "#/components/parameters/name"}], post: {tags: [cluster], operationId: moveActor, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Moves an actor to another node, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/MoveRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
@@ -178,6 +181,8 @@ paths:
   /v1/grains/{kind}/{name}/deactivate:
     parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/grainName"}]
     post: {tags: [grain], operationId: deactivateGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Deactivates a grain and waits for that; 404 if it neither is active nor waits for a node", responses: {"200": {$ref: "#/components/responses/GrainOrPlan"}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/grains/{kind}/{name}/mailbox: {parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/grainName"}], get: {tags: [grain], operationId: getGrainMailbox, x-role: viewer, summary: "The messages that wait for an active grain; 504 if its handler does not return", parameters: [{name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 20}}, {name: bodies, in: query, description: needs the role operator, schema: {type: boolean}}], responses: {"200": {description: mailbox, content: {application/json: {schema: {$ref: "#/components/schemas/Mailbox"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/grains/{kind}/{name}/mailbox/purge: {parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/grainName"}], post: {tags: [grain], operationId: purgeGrainMailbox, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Turns the waiting messages into dead letters; 409 if some could not be replayed", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/PurgeRequest"}}}}, responses: {"200": {description: result, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Purge"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/grains/{kind}/{name}/move:
     parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/grainName"}]
     post: {tags: [grain], operationId: moveGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Deactivates a grain and activates it on another node; 404 if it is not active", requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/MoveRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}
@@ -404,7 +409,7 @@ paths:
   /v1/operations/{id}/failures: {parameters: [{$ref: "#/components/parameters/id"}], get: {tags: [operation], operationId: listFailures, x-role: viewer, summary: All failed items of an operation, parameters: [{$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/page"}], responses: {"200": {description: page, content: {application/json: {schema: {$ref: "#/components/schemas/FailureList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/operations/{id}/result: {parameters: [{$ref: "#/components/parameters/id"}], get: {tags: [operation], operationId: getResult, x-role: admin, summary: The file that an operation has produced, responses: {"200": {description: file, content: {application/octet-stream: {}}}, default: {$ref: "#/components/responses/Problem"}}}}
 
-  /v1/trace: {post: {tags: [observation], operationId: trace, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "A stream of the messages that an actor on any goaktd member handles; for an inactive grain, those of its next activation; 501 if it has no list of handlers, 409 if another trace is active", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/TraceRequest"}}}}, responses: {"200": {description: messages, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/x-ndjson: {schema: {$ref: "#/components/schemas/TracedMessage"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/trace: {post: {tags: [observation], operationId: trace, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "A stream of the messages that an actor on any goaktd member handles; for an inactive grain, those of its next activation; 409 if another trace is active", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/TraceRequest"}}}}, responses: {"200": {description: messages, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/x-ndjson: {schema: {$ref: "#/components/schemas/TracedMessage"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/debug/stacks: {get: {tags: [debug], operationId: stacks, x-role: admin, summary: The stacks of all threads, responses: {"200": {description: stacks, content: {text/plain: {schema: {type: string}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/debug/bundle: {post: {tags: [debug], operationId: bundle, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Collects diagnostic data in a tar.zst archive, without messages and secrets; the operation's result has the link", requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/BundleRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
 
@@ -1078,6 +1083,34 @@ components:
         nanos: {type: integer, minimum: 0}
         failed: {type: boolean, description: "the handler has thrown, failed or rejected the message; absent if it is a coroutine, or has stashed or held the message"}
         message: {}
+    WaitingMessage:
+      type: object
+      required: [kind, position, type, ask]
+      properties:
+        kind: {const: WaitingMessage}
+        position: {type: integer, minimum: 1}
+        type: {type: string}
+        ask: {type: boolean}
+        from: {type: string}
+        ageSeconds: {type: number, minimum: 0, description: "it has waited at least this long; absent in fair and priority mailboxes, and in those that drop old messages"}
+        message: {}
+    Mailbox:
+      type: object
+      required: [items, total, byType]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/WaitingMessage"}}
+        total: {type: integer, minimum: 0}
+        byType: {type: array, items: {type: object, required: [type, count], properties: {type: {type: string}, count: {type: integer, minimum: 1}}}}
+    PurgeRequest: {type: object, additionalProperties: false, properties: {type: {type: string, description: only messages of this type}, acceptLosses: {type: boolean}}}
+    Purge:
+      type: object
+      required: [kind, name, deadLetters, asks, lost]
+      properties:
+        kind: {const: Purge}
+        name: {type: string}
+        deadLetters: {type: integer, minimum: 0, description: tells that can be replayed}
+        asks: {type: integer, minimum: 0, description: their callers have got an error}
+        lost: {type: integer, minimum: 0, description: tells that cannot be replayed}
     BundleRequest: {type: object, additionalProperties: false, properties: {since: {type: string}, logs: {type: boolean}, nodes: {type: array, items: {type: string}}}}
     PassivationRequest: {type: object, additionalProperties: false, required: [paused], properties: {paused: {type: boolean}}}
     MessageBody:
@@ -1162,7 +1195,9 @@ components:
         kind: {type: string}
         state: {type: string}
         childCount: {type: integer, minimum: 0}
+        descendants: {type: integer, minimum: 0}
         mailbox: {type: integer, minimum: 0}
+        descendantsMailbox: {type: integer, minimum: 0, description: messages that wait for its descendants}
         processed: {type: integer, minimum: 0}
         restarts: {type: integer, minimum: 0}
         failures: {type: integer, minimum: 0}

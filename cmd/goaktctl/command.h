@@ -116,6 +116,7 @@ std::vector<Command> health_commands();
 std::vector<Command> help_commands();
 std::vector<Command> kind_commands();
 std::vector<Command> log_commands();
+std::vector<Command> mailbox_commands();
 std::vector<Command> message_commands();
 std::vector<Command> metric_commands();
 std::vector<Command> node_commands();

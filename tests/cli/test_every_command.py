@@ -31,6 +31,8 @@ NOT_SHOWN = {
     "state erase": {8},
     "state prune": {4, 8, 9},      # 4: integration/test_standby_datacenter.py; 9: the database fails meanwhile
     "state reassign": {4},         # integration/test_standby_datacenter.py
+    "mailbox list": {13},          # a queue of the application
+    "mailbox purge": {13},
     "data list": {10},             # needs a member that does not respond
     "node ping": {13},             # nodes that run GoAkt (Go)
     "node set": {4},

@@ -55,7 +55,7 @@ class AnyNode(http.server.BaseHTTPRequestHandler):
         chosen = sorted((name, value) for name, value in self.headers.items() if value in ("7", '"7"'))
         self.server.requests.append((self.command, self.path, body, chosen))
         polls = sum("/operations/" in path for _, path, *_ in self.server.requests)
-        item = {"id": self.server.name, "name": self.server.name, "state": "succeeded" if polls > 2 else "running"}
+        item = {"id": self.server.name, "name": self.server.name, "position": 1, "state": "succeeded" if polls > 2 else "running"}
         item.update(self.server.fields)
         if self.server.has_operations:
             item["kind"] = "Operation"

@@ -159,6 +159,10 @@ def drive(api):
     api.call("POST", "/v1/actors/e/ask", actor + "/ask", {"type": "none", "message": {}}, 400)
     lines = json.dumps({"to": "e", **message, "ask": 1000}) + "\n" + json.dumps({"to": "none", **message}) + "\n"
     api.call("POST", "/v1/messages", body=lines, expect=200, headers={"Content-Type": "application/x-ndjson"})
+    api.call("POST", "/v1/actors/e/suspend", f"{actor}/suspend", {}, 200)
+    api.call("POST", "/v1/actors/e/messages", actor + "/messages", message, 202)
+    api.call("GET", "/v1/actors/e/mailbox?bodies=true", f"{actor}/mailbox", expect=200)
+    api.call("POST", "/v1/actors/e/mailbox/purge", f"{actor}/mailbox/purge", {}, 200)
     for act in ("restart", "reinstate"):
         api.call("POST", f"/v1/actors/e/{act}", f"{actor}/{act}", {}, 200)
     api.call("POST", "/v1/actors/e/passivation", actor + "/passivation", {"paused": True}, 200)

@@ -30,6 +30,7 @@ std::string details_of(const Json& actor) {
     text += (text.empty() ? "" : "  ") + std::string(label) + " " + cell_at(actor, path);
   };
   if (!actor.text("kind").empty()) add("mbox", "mailbox", true);
+  if (!actor.find("children") || actor.find("more")) add("mbox below", "descendantsMailbox");
   add("processed", "processed");
   if (const double rate = actor.number("ratePerSecond").value_or(0); rate >= 0.05)
     text += "  " + short_number(rate) + " msg/s";
@@ -46,9 +47,10 @@ void draw_children(const Json& actor, const std::string& indent, bool counts,
   const std::uint64_t hidden = actor.count("more").value_or(0);
   for (const Json& child : children) {
     const bool is_last = &child == &children.back() && hidden == 0;
-    // Guardians report the number of all their descendants, other actors that of their children.
     const bool is_guardian = child.find("actors") != nullptr;
-    const std::uint64_t below = child.count(is_guardian ? "actors" : "childCount").value_or(0);
+    // The runtime's own actors, and those of GoAkt (Go), report only their children.
+    const std::uint64_t below = child.count(is_guardian ? "actors" : "descendants")
+                                    .value_or(child.count("childCount").value_or(0));
     const bool is_collapsed = is_guardian || !child.find("children");
     const bool shows_count = below != 0 && (is_collapsed || counts);
     lines.push_back({indent + (is_last ? "└─ " : "├─ ") + cell_at(child, "name", "") +

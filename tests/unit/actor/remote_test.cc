@@ -75,6 +75,9 @@ struct Fixture {
       seeded.advance(HandleTable::kMinIdleTime);
       meanwhile();
       REQUIRE(add(table, std::to_string(floods++)));
+      // The first key has begun a visit of the mailboxes, for which evictions wait.
+      seeded.run();
+      REQUIRE(add(table, std::to_string(floods++)));
     }
   }
 

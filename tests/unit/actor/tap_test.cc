@@ -44,7 +44,9 @@ class Critic final : public Actor {
 
 class Untyped final : public Actor {
  public:
-  void receive(ReceiveContext&) override {}
+  void receive(ReceiveContext& ctx) override {
+    if (const auto* word = ctx.message<Word>()) ctx.response(*word);
+  }
 };
 
 std::unique_ptr<ActorSystem> started() {
@@ -138,12 +140,15 @@ TEST_CASE("a rejected message is recorded as failed, and that of a coroutine has
   CHECK(!notes[2].failed.has_value());
 }
 
-TEST_CASE("an actor without a list of handlers cannot be tapped, nor can the runtime's own") {
+TEST_CASE("an actor without a list of handlers can be tapped once, but not the runtime's own") {
   auto system = started();
   const auto pid = *system->spawn<Untyped>("a");
-  const auto tap = Tap::open(pid, {});
-  REQUIRE(!tap);
-  CHECK(tap.error().is(ErrorCode::invalid_instance));
+  REQUIRE(pid.ask(Word{"before"}, 5s));
+  const auto tap = Tap::open(pid, {.bodies = true});
+  REQUIRE(tap);
+  CHECK(!Tap::open(pid, {}));
+  REQUIRE(pid.ask(Word{"one"}, 5s));
+  CHECK(take_all(**tap, 1).at(0).body.as<Word>()->text == "one");
   CHECK(!Tap::open(LocalActors(*system).user_guardian(), {}));
 }
 

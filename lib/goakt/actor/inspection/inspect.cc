@@ -94,6 +94,26 @@ std::vector<Pid> some_children(const Pid& parent, std::size_t limit, std::size_t
   return children;
 }
 
+SubtreeLoad load_below(const Pid& actor) {
+  SubtreeLoad load;
+  std::vector<Pid> unvisited = actor.children();
+  while (!unvisited.empty()) {
+    const Pid next = unvisited.back();
+    unvisited.pop_back();
+    ++load.descendants;
+    load.waiting += next.mailbox_depth();
+    for (const Pid& child : next.children()) unvisited.push_back(child);
+  }
+  return load;
+}
+
+Message copy_or_nothing(const Envelope& envelope) {
+  Message borrowed(const_cast<Envelope*>(&envelope));
+  auto copy = borrowed.copy();
+  static_cast<void>(borrowed.release());
+  return copy ? *std::move(copy) : Message();
+}
+
 Status tell_in_order(const Pid& pid, Message message) {
   GOAKT_CHECK(pid.tell(std::move(message)));
   if (Cell* const cell = cell_of(pid); cell != nullptr && internal::this_thread.worker == nullptr)

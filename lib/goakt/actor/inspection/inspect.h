@@ -54,6 +54,18 @@ GOAKT_INTERNAL_API std::int64_t activity_clock_ms(const ActorSystem& system);
 GOAKT_INTERNAL_API std::vector<Pid> some_children(const Pid& parent, std::size_t limit,
                                                   std::size_t& total);
 
+// The numbers that a collapsed part of the actor tree stands for.
+struct SubtreeLoad {
+  std::uint64_t descendants = 0;
+  std::uint64_t waiting = 0;  // messages in their mailboxes
+};
+
+// Visits all descendants of an actor.
+GOAKT_INTERNAL_API SubtreeLoad load_below(const Pid& actor);
+
+// Returns a copy of a message, or an empty one if its type cannot be copied.
+Message copy_or_nothing(const Envelope& envelope);
+
 // As Pid::tell, but a message that another thread sends afterwards cannot overtake this one. For
 // servers that handle the requests of one client on different threads.
 [[nodiscard]] GOAKT_INTERNAL_API Status tell_in_order(const Pid& pid, Message message);

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/grains/grains.h"
 #include "goakt/actor/handlers.h"
+#include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/receive_access.h"
@@ -47,16 +48,6 @@ struct TappedTable {
 
 namespace {
 
-// Returns a copy of the message, or an empty one if its type cannot be copied. Does not take
-// ownership.
-Message copy_of(Envelope* envelope) {
-  if (envelope->type->copy_construct == nullptr) return {};
-  Message whole(envelope);
-  auto copy = whole.copy();
-  static_cast<void>(whole.release());
-  return copy ? *std::move(copy) : Message();
-}
-
 // Requires: the handler has returned.
 std::optional<bool> has_failed(ReceiveContext& ctx) {
   const std::uint8_t outcome = ReceiveAccess::outcome(ctx);
@@ -72,7 +63,7 @@ void record_and_call(Actor& actor, ReceiveContext& ctx, const void* value, const
   message.time = SystemClock::instance().wall();
   message.type = type.name;
   message.sender = ctx.sender() ? ctx.sender().path() : std::string();
-  if (table.options.bodies) message.body = copy_of(ReceiveAccess::envelope(ctx));
+  if (table.options.bodies) message.body = copy_or_nothing(*ReceiveAccess::envelope(ctx));
   const auto begin = std::chrono::steady_clock::now();
 
   struct AtTheEnd {
@@ -87,13 +78,11 @@ void record_and_call(Actor& actor, ReceiveContext& ctx, const void* value, const
   } at_the_end{table, message, begin};
 
   message.failed = true;  // if it throws
-  table.own->find(&type)->handler(actor, ctx, value, table.own->list);
+  if (const Behaviour::Entry* const entry = table.own->find(&type))
+    entry->handler(actor, ctx, value, table.own->list);
+  else
+    actor.receive(ctx);
   message.failed = has_failed(ctx);
-}
-
-Status check_has_handlers(const Behaviour& behaviour) {
-  if (!behaviour.entries.empty() && !behaviour.takes_anything) return {};
-  return fail(ErrorCode::invalid_instance, "this actor has no list of handlers");
 }
 
 Error already_tapped() {
@@ -102,12 +91,14 @@ Error already_tapped() {
 
 Status install(Cell& cell, TappedTable& table) {
   const Behaviour& own = *cell.behaviour;
-  GOAKT_CHECK(check_has_handlers(own));
   // Only one tap at a time: nested ones could not be removed in any order.
-  if (own.entries.front().handler == record_and_call) return unexpected(already_tapped());
+  if (!own.entries.empty() && own.entries.front().handler == record_and_call)
+    return unexpected(already_tapped());
   table.own = &own;
   table.behaviour = own;
   table.behaviour.list = &table;
+  // The entry without a type gets the messages that would go to receive().
+  if (own.takes_anything) table.behaviour.entries.push_back({nullptr, nullptr, nullptr});
   for (Behaviour::Entry& entry : table.behaviour.entries) entry.handler = record_and_call;
   cell.behaviour = &table.behaviour;
   return {};
@@ -132,7 +123,7 @@ void remove(Cell& cell, const TappedTable& table) {
 Tap::Tap(Options options) : table_(std::make_shared<internal::TappedTable>(options)) {}
 
 Result<std::unique_ptr<Tap>> Tap::open(const Pid& pid, Options options) {
-  if (!pid || !pid.is_running()) return fail(ErrorCode::dead);
+  if (!pid || !(pid.is_running() || pid.is_suspended())) return fail(ErrorCode::dead);
   if (pid.is_system()) return fail(ErrorCode::shutdown_forbidden);
   std::unique_ptr<Tap> tap(new Tap(options));
   // From here on the destructor removes the table, whenever the task installs it.
@@ -150,9 +141,7 @@ Result<std::unique_ptr<Tap>> Tap::open(const Pid& pid, Options options) {
 
 Result<std::unique_ptr<Tap>> Tap::open(ActorSystem& system, const GrainId& grain, Options options) {
   internal::Grains& grains = internal::grains_of(internal::System::of(system));
-  const internal::GrainKind* const kind = grains.find_kind(grain.kind());
-  if (kind == nullptr) return fail(ErrorCode::grain_not_registered);
-  GOAKT_CHECK(internal::check_has_handlers(*kind->behaviour));
+  if (grains.find_kind(grain.kind()) == nullptr) return fail(ErrorCode::grain_not_registered);
   std::unique_ptr<Tap> tap(new Tap(options));
   const auto on_activation = [table = tap->table_](const Pid& actor) {
     if (!table->assign(actor)) return;

@@ -49,12 +49,12 @@ class GOAKT_INTERNAL_API Tap {
     bool bodies = false;
   };
 
-  // Errors: dead; shutdown_forbidden for system actors; invalid_instance for an actor without a
-  // list of handlers (it overrides receive()); actor_already_exists if the actor is already tapped.
+  // Errors: dead; shutdown_forbidden for system actors; actor_already_exists if the actor is
+  // already tapped.
   [[nodiscard]] static Result<std::unique_ptr<Tap>> open(const Pid& pid, Options options);
   // Taps the next activation of a grain on this node, from its first message on. Does not activate
   // the grain, and never blocks. The system must outlive the tap. Errors: grain_not_registered, and
-  // the last two above.
+  // the last one above.
   [[nodiscard]] static Result<std::unique_ptr<Tap>> open(ActorSystem& system, const GrainId& grain,
                                                          Options options);
   // The actor gets its own table back in its next turn.

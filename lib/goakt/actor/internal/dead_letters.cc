@@ -203,6 +203,13 @@ void dead_letter(System& system, std::string_view sender, std::string_view recei
   record(system, std::move(letter));
 }
 
+bool would_be_replayable(const System& system, const Envelope& tell) {
+  Message borrowed(const_cast<Envelope*>(&tell));
+  const bool is_kept = tell.type->copy_construct != nullptr && !is_too_large(system, borrowed);
+  static_cast<void>(borrowed.release());
+  return is_kept;
+}
+
 bool was_reported(const DeadLetter& letter) {
   return origin_kind(letter.message->get()->origin) == OriginKind::slot;
 }

@@ -80,6 +80,9 @@ void dead_letter(System& system, std::string receiver, Envelope* message, std::s
 void dead_letter(System& system, std::string_view sender, std::string_view receiver,
                  std::string_view type, std::string_view reason);
 
+// Returns true if the dead letter of this tell would keep it in a form that can be sent again.
+bool would_be_replayable(const System& system, const Envelope& tell);
+
 // Returns true if the sender of the letter has got an error. Requires that its message is kept.
 bool was_reported(const DeadLetter& letter);
 

@@ -87,6 +87,8 @@ struct CellExtension {
   bool above_soft_limit = false;         // the warning has been published
   bool is_wait_watched = false;          // LongWaits is going to review the actor
 
+  std::int64_t last_held_arrival_ms = 0;  // see arrival_marks.h
+
   const Behaviour* original = nullptr;  // behaviours below the current one, oldest first
   std::vector<const Behaviour*> behaviours;
   EnvelopeList stash;

@@ -50,6 +50,9 @@ void supervised_restart(Cell& cell);
 
 // A suspended actor handles no messages until it is restarted, reinstated or stopped.
 void suspend(Cell& cell, std::string_view reason);
+// The same at an operator's request, except that the actor accepts messages. Errors: suspended if
+// it has failed, relocation_in_progress, dead.
+Status hold_messages(Cell& cell, std::string_view reason);
 void reinstate(Cell& cell);
 
 // -- Steps that spawn, stop and restart share

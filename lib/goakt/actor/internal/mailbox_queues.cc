@@ -61,13 +61,13 @@ namespace {
 
 constexpr std::size_t kChildren = 4;
 
+}  // namespace
+
 // The message of a timer has the priority that it would have without the timer.
 const Envelope& message_of(const Envelope& envelope) {
   const auto* fired = envelope.as<TimerFired>();
   return fired != nullptr && fired->message ? *fired->message.get() : envelope;
 }
-
-}  // namespace
 
 HeapQueue::~HeapQueue() {
   while (Envelope* envelope = pop()) delete_envelope(envelope);

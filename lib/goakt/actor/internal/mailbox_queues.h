@@ -15,8 +15,14 @@
 // admission.h.
 namespace goakt::internal {
 
+// Returns the message of a timer that has fired, and any other message itself.
+const Envelope& message_of(const Envelope& envelope);
+
+// A queue of the runtime. Its order stays the same if all messages are popped and pushed again.
+class OwnQueue : public MailboxQueue {};
+
 // The queue of a mailbox that keeps messages in the order of their arrival.
-class FifoQueue final : public MailboxQueue {
+class FifoQueue final : public OwnQueue {
  public:
   void push(Envelope* envelope) override;
   Envelope* pop() override;
@@ -29,7 +35,7 @@ class FifoQueue final : public MailboxQueue {
 
 // The queue of a fair mailbox. It serves the senders round robin, one message each, and keeps the
 // order of each sender's messages. A sender uses memory only while it has messages in the queue.
-class FairQueue final : public MailboxQueue {
+class FairQueue final : public OwnQueue {
  public:
   ~FairQueue() override;
   void push(Envelope* envelope) override;
@@ -52,7 +58,7 @@ class FairQueue final : public MailboxQueue {
 // The queue of a priority mailbox. It orders messages by the user's comparison function, and
 // messages of equal priority by their arrival. It is a heap with four children per node.
 // Consecutive messages of equal priority share one entry, so adding them does not touch the heap.
-class HeapQueue final : public MailboxQueue {
+class HeapQueue final : public OwnQueue {
  public:
   explicit HeapQueue(Mailbox::Before before) : before_(std::move(before)) {}
 

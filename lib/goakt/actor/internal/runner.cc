@@ -5,10 +5,12 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
+#include "goakt/actor/internal/dispatch/arrival_marks.h"
 #include "goakt/actor/internal/dispatch/signal_stack.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/internal/mailbox_queues.h"
 #include "goakt/actor/internal/named_watches.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/output.h"
@@ -79,6 +81,7 @@ void check_soft_limit(Cell& cell) {
 // the end of the chain is not known.
 void enter_mailbox(Cell& cell, CellExtension* extension, Envelope* first, Envelope* last,
                    std::int64_t count) {
+  if (GOAKT_UNLIKELY(cell.masked != 0)) note_held_arrivals(cell, cell.system->now_ms());
   if (extension != nullptr && extension->queue != nullptr) {
     count_shared(cell, count);
     while (first != nullptr) {
@@ -237,6 +240,8 @@ bool passes_to_newer_member(Cell& cell, ReceiveContext& ctx, Envelope& message) 
     ctx.response(Ack());
   else if (passes_to_newer_member(cell, ctx, message))
     Access::outcome(ctx) |= Access::kTaken;
+  else if (const auto* const tap = cell.behaviour->find(nullptr))
+    tap->handler(*cell.actor, ctx, message.value(), cell.behaviour->list);
   else if (cell.behaviour->takes_anything)
     cell.actor->receive(ctx);
   else
@@ -266,6 +271,7 @@ bool is_traced(const Cell& cell, const Envelope& message) {
     return true;
   }
   if (GOAKT_LIKELY(message->context == nullptr)) return false;
+  if (message->context->arrival.mailbox != nullptr && remove_bare_mark(*message)) return false;
   return (message->context->is_access_unchecked || message->context->is_key_unchecked) &&
          drop_if_refused(cell, message);
 }
@@ -405,7 +411,8 @@ void Runner::handle_control(Cell& cell, Envelope* message) {
     const bool is_held = (cell.masked & kMaskDeparting) != 0 && !cell.has(kDeparting | kGrain);
     if ((cell.masked & kMaskSuspended) != 0)
       discard_control(message);  // notices go to running actors only
-    else if (is_held || (cell.masked & (kMaskAwaiting | kMaskRestarting | kMaskPaused)) != 0)
+    else if (is_held ||
+             (cell.masked & (kMaskAwaiting | kMaskRestarting | kMaskPaused | kMaskHeld)) != 0)
       return_to_mailbox(cell, message);  // notices wait like user messages
     else
       handle_any(cell, message);
@@ -522,7 +529,11 @@ TurnEnd Runner::run(Cell& cell, const std::uint32_t allowance) {
         if (!kPlain && !this_thread.gone && cell.has(kCountPassivation)) passivate_by_count(cell);
         if (!kPlain && this_thread.gone) break;
         if (GOAKT_UNLIKELY(--budget == 0 || (!kPlain && gives_way_))) {
-          stamp(now_ms(system));
+          const std::int64_t now = now_ms(system);
+          if (GOAKT_UNLIKELY(
+                  is_mark_due(cell.last_activity_ms.load(std::memory_order_relaxed), now)))
+            mark_backlog(cell, now);
+          stamp(now);
           if constexpr (!kPlain) gives_way_ = false;
           settle();
           end = TurnEnd::yielded;
@@ -708,6 +719,43 @@ void append_local(Cell& cell, Envelope* first, Envelope* last, std::int64_t coun
 
 Envelope* take_next(Cell& cell) {
   return next_message(cell);
+}
+
+bool has_foreign_queue(const Cell& cell) {
+  const CellExtension* const x = extension_or_null(cell);
+  return x != nullptr && x->queue != nullptr && dynamic_cast<OwnQueue*>(x->queue.get()) == nullptr;
+}
+
+EnvelopeList take_from_mailbox(Cell& cell, const std::function<bool(const Envelope&)>& is_chosen) {
+  CellExtension* const x = extension_or_null(cell);
+  Admission* const admission = x == nullptr ? nullptr : x->admission.get();
+  take_arrivals(cell, x);
+  EnvelopeList taken;
+  EnvelopeList kept;
+  const auto sort = [&](Envelope* message) {
+    (is_chosen(*message) ? taken : kept).push_back(message);
+  };
+  while (Envelope* const message = cell.local_head) {
+    cell.local_head = message->next;
+    sort(message);
+  }
+  cell.local_head = kept.take_all(cell.local_tail);
+  if (x != nullptr && x->queue != nullptr) {
+    const auto sort_queue = [&] {
+      while (Envelope* const message = x->queue->pop()) sort(message);
+      while (Envelope* const message = kept.pop_front()) x->queue->push(message);
+    };
+    if (admission != nullptr && admission->shares_queue()) {
+      SpinLockGuard lock(admission->queue_lock);
+      sort_queue();
+    } else {
+      sort_queue();
+    }
+  }
+  const auto count = static_cast<std::int64_t>(taken.size());
+  count_shared(cell, -count);
+  if (admission != nullptr && count != 0) free_places(*admission, count);
+  return taken;
 }
 
 bool has_waiting(const Cell& cell) {

@@ -77,6 +77,11 @@ void prepend_local(Cell& cell, Envelope* first, Envelope* last, std::int64_t cou
 void append_local(Cell& cell, Envelope* first, Envelope* last, std::int64_t count);
 // Removes the message that would be handled next. Returns null if there is none.
 Envelope* take_next(Cell& cell);
+// Returns true for a MailboxQueue of the application, whose order the next function may change.
+bool has_foreign_queue(const Cell& cell);
+// Calls `is_chosen` for all messages in the order in which they would be handled, and removes those
+// for which it returns true. It must not choose PostStart.
+EnvelopeList take_from_mailbox(Cell& cell, const std::function<bool(const Envelope&)>& is_chosen);
 // Returns true if messages have been taken out of the inbox and not been handled yet.
 bool has_waiting(const Cell& cell);
 

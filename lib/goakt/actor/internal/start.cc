@@ -5,6 +5,7 @@
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
+#include "goakt/actor/internal/dispatch/arrival_marks.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/lifecycle.h"
@@ -123,7 +124,8 @@ void try_start_after(Cell& cell, Duration delay) {
 
 // Lets an actor that has started handle its messages.
 void open_mailbox(Cell& cell) {
-  cell.masked &= static_cast<std::uint8_t>(~(kMaskStopping | kMaskSuspended | kMaskRestarting));
+  cell.masked &=
+      static_cast<std::uint8_t>(~(kMaskStopping | kMaskSuspended | kMaskRestarting | kMaskHeld));
   cell.flags.fetch_and(~std::uint32_t{kSuspended | kRestarting | kAwaitsRestart | kStoppedForMove},
                        std::memory_order_release);
   const std::int64_t now = cell.system->now_ms();
@@ -360,11 +362,32 @@ void suspend(Cell& cell, std::string_view reason) {
   if (cell.has(kGrain)) request_stop(pid_of(cell), StopMode::stop, nullptr);
 }
 
+Status hold_messages(Cell& cell, std::string_view reason) {
+  if (cell.has(kDeparting | kMoved) || (cell.masked & kMaskDeparting) != 0)
+    return fail(ErrorCode::relocation_in_progress);
+  if (cell.has(kStopping)) return fail(ErrorCode::dead);
+  if ((cell.masked & (kMaskStopping | kMaskSuspended | kMaskRestarting)) != 0)
+    return fail(ErrorCode::suspended);
+  if ((cell.masked & kMaskHeld) != 0) return {};
+  cell.masked |= kMaskHeld;
+  cell.flags.fetch_or(kAwaitsRestart, std::memory_order_release);
+  record_state(cell, reason);
+  System& system = *cell.system;
+  system.publish([&] {
+    return ActorSuspended{path_of(cell), system.clock.wall(), std::string(reason)};
+  });
+  return {};
+}
+
 void reinstate(Cell& cell) {
-  if (!cell.has(kSuspended) || (cell.masked & kMaskStopping) != 0) return;
+  if ((cell.masked & (kMaskSuspended | kMaskHeld)) == 0 || (cell.masked & kMaskStopping) != 0)
+    return;
   System& system = *cell.system;
   record_state(cell, {});
-  cell.masked &= static_cast<std::uint8_t>(~kMaskSuspended);
+  mark_taken(cell);  // before the time of its last activity changes
+  cell.masked &= static_cast<std::uint8_t>(~(kMaskSuspended | kMaskHeld));
+  if ((cell.masked & kMaskRestarting) == 0)
+    cell.flags.fetch_and(~std::uint32_t{kAwaitsRestart}, std::memory_order_release);
   extension_of(cell).reinstated.fetch_add(1, std::memory_order_relaxed);
   cell.last_activity_ms.store(system.now_ms(), std::memory_order_relaxed);
   cell.flags.fetch_or(kPassivationSkipNext, std::memory_order_relaxed);

@@ -83,6 +83,16 @@ struct MessageContext : MessageAttributes {
   // The values by key. Do not change them after make_context().
   Values values;
 
+  // A note of the runtime about the time by which one envelope had reached one mailbox.
+  struct Arrival {
+    const void* mailbox = nullptr;   // the actor's control block
+    const void* envelope = nullptr;  // the message that the note is about
+    std::int64_t time_ms = 0;        // since the start of the actor system
+  };
+
+  // Only the runtime uses it.
+  Arrival arrival;
+
   // Returns the value of a key, or null if there is none.
   const std::string* find(std::string_view key) const {
     const auto it = values.find(key);

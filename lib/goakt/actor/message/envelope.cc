@@ -49,10 +49,10 @@ void destroy_recycled(void* envelope) {
 }
 
 void inherit_context(const MessageContext& context, Envelope& to) {
+  if (context.values.empty()) return;
   if (to.context == nullptr && !context.has_attributes())
     to.context = ContextRef::share(&context).release();
-  else if (!context.values.empty() &&
-           (to.context == nullptr || (to.context->values.empty() && to.context->has_attributes())))
+  else if (to.context == nullptr || (to.context->values.empty() && to.context->has_attributes()))
     replace_context(to, values_with(&context, attributes_in(&to)));
 }
 

@@ -32,7 +32,8 @@ std::string state_of_node(node::Node& node) {
     const auto facts = inspect(*pid);
     text += std::string(name) + " " + pid->incarnation_id() + " restarts " +
             std::to_string(pid->restart_count()) + " processed " +
-            std::to_string(pid->processed_count()) + " paused " +
+            std::to_string(pid->processed_count()) + " suspended " +
+            std::to_string(pid->is_suspended()) + " paused " +
             std::to_string(facts && facts->passivation_paused) + "\n";
   }
   for (const auto& schedule : node.system().list_schedules())
@@ -60,6 +61,8 @@ const std::map<std::string, Sample>& samples() {
       {"DELETE /v1/actors/{name}", {"/v1/actors/a", ""}},
       {"POST /v1/actors/{name}/restart", {"/v1/actors/a/restart", ""}},
       {"POST /v1/actors/{name}/reinstate", {"/v1/actors/a/reinstate", ""}},
+      {"POST /v1/actors/{name}/suspend", {"/v1/actors/a/suspend", ""}},
+      {"POST /v1/actors/{name}/mailbox/purge", {"/v1/actors/a/mailbox/purge", "{}"}},
       {"POST /v1/actors/{name}/passivate", {"/v1/actors/a/passivate", ""}},
       {"POST /v1/actors/{name}/passivation", {"/v1/actors/a/passivation", R"({"paused":true})"}},
       {"POST /v1/actors/{name}/messages", {"/v1/actors/a/messages", kHello}},
@@ -98,6 +101,7 @@ const std::map<std::string, std::string>& refusals() {
       {"POST /v1/grains/{kind}/{name}/activate", "kind-not-found"},
       {"POST /v1/grains/{kind}/{name}/ask", "kind-not-found"},
       {"POST /v1/grains/{kind}/{name}/deactivate", "not-found"},
+      {"POST /v1/grains/{kind}/{name}/mailbox/purge", "not-found"},
       {"POST /v1/grains/{kind}/{name}/messages", "kind-not-found"},
   };
   return kRefusals;

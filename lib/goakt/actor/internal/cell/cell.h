@@ -58,7 +58,7 @@ enum Flag : std::uint32_t {
   kStarting = 1u << 19,           // has its name, pre_start has not returned
   kPassivationParked = 1u << 20,  // its deadline has passed while passivation was paused
   kSharedQueue = 1u << 21,        // senders change its queue, too (Overflow::drop_old)
-  kAwaitsRestart = 1u << 22,      // has failed; its supervisor will restart it
+  kAwaitsRestart = 1u << 22,      // has failed and will be restarted, or see kMaskHeld
   kDeparting = 1u << 23,          // moves to another node, or has moved (departure.h)
   kStoppedForMove = 1u << 24,     // as kRestarting, but counts as running
   kMoved = 1u << 25,              // runs on another node; this cell forwards (forwarders.h)
@@ -88,6 +88,7 @@ enum MaskReason : std::uint8_t {
   kMaskPaused = 16,       // the node may have lost the actor's name (pause.h)
   kMaskDeparting = 32,    // the messages wait for the node to which the actor moves
   kMaskUnconfirmed = 64,  // too much of a durable actor's work waits for the database
+  kMaskHeld = 128,        // an operator has suspended the actor; it has kAwaitsRestart, too
 };
 
 // The runtime's control block of one actor. A handle (Pid) is a pointer to a cell plus a generation

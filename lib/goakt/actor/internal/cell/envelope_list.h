@@ -33,6 +33,9 @@ class EnvelopeList {
     return std::exchange(head_, nullptr);
   }
 
+  // Returns null if the list is empty.
+  const Envelope* front() const { return head_; }
+
   bool empty() const { return head_ == nullptr; }
 
   std::size_t size() const { return size_; }

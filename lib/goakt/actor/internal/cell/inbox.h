@@ -95,6 +95,9 @@ class Inbox {
     return reversed(word, count);
   }
 
+  // Returns null if the inbox is empty. Runner only.
+  Envelope* newest() const { return pointer(word_.load(std::memory_order_acquire)); }
+
   void prefetch_newest() const {
     __builtin_prefetch(pointer(word_.load(std::memory_order_relaxed)), 1);
   }

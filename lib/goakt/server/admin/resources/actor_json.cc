@@ -152,8 +152,9 @@ Json actor_document(const Pid& pid, const operations::LocalNode& node, server::R
       metrics.set("lastProcessingNanos", metric->last_processing.count());
   }
   if (rates != nullptr) {
-    const Rates::Rate rate = rates->of(pid);
-    metrics.set("ratePerSecond", rate.per_second).set("rateSeconds", rate.window_seconds);
+    if (!rates->of(pid)) Rates::await_samples();
+    if (const auto rate = rates->of(pid))
+      metrics.set("ratePerSecond", rate->per_second).set("rateSeconds", rate->window_seconds);
   }
   json.set("metrics", std::move(metrics)).set("source", "live");
   return json;

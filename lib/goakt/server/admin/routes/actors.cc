@@ -16,6 +16,7 @@
 #include "goakt/server/admin/resources/rates.h"
 #include "goakt/server/admin/resources/spawn_body.h"
 #include "goakt/server/admin/resources/spawn_plan.h"
+#include "goakt/server/admin/routes/mailbox.h"
 #include "goakt/server/admin/routes/routes.h"
 #include "goakt/server/common/query.h"
 
@@ -279,7 +280,7 @@ Prepared passivation(const Request& request, const operations::LocalNode& node) 
       }};
 }
 
-Status reinstate(const Pid& pid) {
+Status reinstate(const Pid& pid, const Request&) {
   GOAKT_CHECK(pid.reinstate());
   if (pid.is_suspended()) static_cast<void>(await_turn(pid, kTurnTimeout));
   return {};
@@ -296,8 +297,8 @@ Preparer on_actor(const operations::LocalNode& node, const char* verb, Act act,
     return PlannedChange{
         std::string("actor.") + verb, name,
         std::string("would ") + verb + " " + name + (effect_on ? effect_on(*pid) : ""),
-        [pid = *pid, act, &node]() -> HandlerResult {
-          if (const Status done = act(pid); !done) return problem(done.error());
+        [pid = *pid, act, &node, &request]() -> HandlerResult {
+          if (const Status done = act(pid, request); !done) return problem(done.error());
           return json_response(actor_document(pid, node, Role::operate));
         }};
   };
@@ -306,8 +307,8 @@ Preparer on_actor(const operations::LocalNode& node, const char* verb, Act act,
 }  // namespace
 
 void add_actor_routes(Router& router, const operations::LocalNode& node,
-                      const operations::Spawner& spawner, std::shared_ptr<Rates> rates,
-                      telemetry::EventLog& events) {
+                      const schema::CurrentTypes& types, const operations::Spawner& spawner,
+                      std::shared_ptr<Rates> rates, telemetry::EventLog& events) {
   const auto with =
       [&node](HandlerResult (*handler)(const Request&, const operations::LocalNode&)) -> Handler {
     return [&node, handler](const Request& request) { return handler(request, node); };
@@ -345,7 +346,8 @@ void add_actor_routes(Router& router, const operations::LocalNode& node,
   router
       .change("POST", "/v1/actors/{name}/restart", Role::operate,
               on_actor(
-                  node, "restart", [](const Pid& pid) { return pid.restart_blocking(); },
+                  node, "restart",
+                  [](const Pid& pid, const Request&) { return pid.restart_blocking(); },
                   effect_of_restart))
       .about(Target::actor("name"))
       .or_by_remoting(adapted(remoting_adapter::restart_actor));
@@ -354,6 +356,26 @@ void add_actor_routes(Router& router, const operations::LocalNode& node,
               on_actor(node, "reinstate", reinstate))
       .about(Target::actor("name"))
       .or_by_remoting(adapted(remoting_adapter::reinstate_actor));
+  router
+      .change("POST", "/v1/actors/{name}/suspend", Role::operate,
+              on_actor(node, "suspend", suspend_actor))
+      .about(Target::actor("name"));
+  router
+      .add("GET", "/v1/actors/{name}/mailbox", Role::viewer,
+           [&node, &types](const Request& request) -> HandlerResult {
+             const auto pid = find_here(node, request.param("name"), NameMatch::unambiguous);
+             if (!pid) return problem(pid.error());
+             return get_mailbox(request, *pid, full_path(*pid), types);
+           })
+      .about(Target::actor("name"));
+  router
+      .change("POST", "/v1/actors/{name}/mailbox/purge", Role::operate,
+              [&node](const Request& request) -> Prepared {
+                const auto pid = find_user_actor(request, node);
+                if (!pid) return problem(pid.error());
+                return plan_purge(request, *pid, full_path(*pid));
+              })
+      .about(Target::actor("name"));
   router.change("POST", "/v1/actors/{name}/passivate", Role::operate, prepared(passivate))
       .about(Target::actor("name"));
   router.change("POST", "/v1/actors/{name}/passivation", Role::operate, prepared(passivation))

@@ -252,7 +252,7 @@ bool may_be_durable(const GrainId& id, const operations::LocalNode& node) {
 }
 
 void add_grain_routes(Router& router, const operations::LocalNode& node,
-                      const std::shared_ptr<Rates>& rates) {
+                      const schema::CurrentTypes& types, const std::shared_ptr<Rates>& rates) {
   router
       .add("GET", "/v1/grains", Role::viewer,
            [&node](const Request& request) { return list_grains(request, node); })
@@ -281,6 +281,27 @@ void add_grain_routes(Router& router, const operations::LocalNode& node,
               [&node](const Request& request) -> Prepared {
                 if (auto here = check_runs_here(request, node); !here) return problem(here.error());
                 return deactivate_grain(request, node);
+              })
+      .about(Target::grain());
+  const auto find_requested = [&node](const Request& request) {
+    return check_runs_here(request, node).and_then([&] {
+      return find_active_grain(requested_grain(request), request, node);
+    });
+  };
+  router
+      .add("GET", "/v1/grains/{kind}/{name}/mailbox", Role::viewer,
+           [find_requested, &types](const Request& request) -> HandlerResult {
+             const auto actor = find_requested(request);
+             if (!actor) return problem(actor.error());
+             return get_mailbox(request, *actor, requested_grain(request).to_string(), types);
+           })
+      .about(Target::grain());
+  router
+      .change("POST", "/v1/grains/{kind}/{name}/mailbox/purge", Role::operate,
+              [find_requested](const Request& request) -> Prepared {
+                const auto actor = find_requested(request);
+                if (!actor) return problem(actor.error());
+                return plan_purge(request, *actor, requested_grain(request).to_string());
               })
       .about(Target::grain());
 }

@@ -2,6 +2,7 @@
 
 #include "goakt/base/grain_id.h"
 #include "goakt/server/admin/rest.h"
+#include "goakt/server/admin/routes/mailbox.h"
 
 #include <memory>
 
@@ -14,7 +15,7 @@ namespace goakt::admin {
 class Rates;
 
 void add_grain_routes(Router& router, const operations::LocalNode& node,
-                      const std::shared_ptr<Rates>& rates);
+                      const schema::CurrentTypes& types, const std::shared_ptr<Rates>& rates);
 
 // Errors: grain_not_registered, and those of GrainId::validate().
 [[nodiscard]] Status check_can_activate(const GrainId& id, const operations::LocalNode& node);

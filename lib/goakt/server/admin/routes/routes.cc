@@ -55,9 +55,9 @@ void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics, 
   add_metric_routes(router, sources, admin_metrics, monitor);
   add_meta_routes(router, node);
   add_node_routes(router, own, whole.reloader(), whole.events());
-  add_actor_routes(router, node, whole.spawner(), rates, whole.events());
+  add_actor_routes(router, node, types, whole.spawner(), rates, whole.events());
   add_message_routes(router, node, types, admin_metrics);
-  add_grain_routes(router, node, rates);
+  add_grain_routes(router, node, types, rates);
   add_tree_routes(router, node, rates);
   add_top_routes(router, node);
   add_kind_routes(router, node, types);

@@ -85,8 +85,8 @@ void add_startup_node_routes(Router& router, const OwnNode& own, config::Reloade
 void add_node_routes(Router& router, const OwnNode& own, config::Reloader& reloader,
                      telemetry::EventLog& events);
 void add_actor_routes(Router& router, const operations::LocalNode& node,
-                      const operations::Spawner& spawner, std::shared_ptr<Rates> rates,
-                      telemetry::EventLog& events);
+                      const schema::CurrentTypes& types, const operations::Spawner& spawner,
+                      std::shared_ptr<Rates> rates, telemetry::EventLog& events);
 void add_message_routes(Router& router, const operations::LocalNode& node,
                         const schema::CurrentTypes& types, AdminMetrics& admin_metrics);
 void add_tree_routes(Router& router, const operations::LocalNode& node,

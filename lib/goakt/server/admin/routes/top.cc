@@ -9,6 +9,7 @@
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/each_actor.h"
 #include "goakt/server/admin/resources/grain_json.h"
+#include "goakt/server/admin/resources/rates.h"
 #include "goakt/server/admin/resources/work_json.h"
 #include "goakt/server/admin/routes/routes.h"
 #include "goakt/server/common/query.h"
@@ -81,10 +82,9 @@ class Sampler {
 
   // The first sample: that of an earlier request if it is recent, or else a new one.
   std::shared_ptr<const Sample> base(std::chrono::milliseconds window) {
-    constexpr std::chrono::seconds kTooOld{60};
     MutexLock lock(mutex_);
     const auto now = Clock::now();
-    if (!last_ || now - last_->at > std::max<Clock::duration>(kTooOld, 4 * window))
+    if (!last_ || now - last_->at > std::max<Clock::duration>(Rates::kLongestWindow, 2 * window))
       last_ = take_sample(nullptr, {}, nullptr);
     return last_;
   }

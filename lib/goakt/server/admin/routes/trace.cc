@@ -55,11 +55,6 @@ StreamPump::Source tapped_messages(const std::shared_ptr<Tap>& tap, const TraceR
        .pause = kSmallRingPause});
 }
 
-tl::unexpected<ProblemDetails> tap_problem(const Error& error) {
-  if (!error.is(ErrorCode::invalid_instance)) return problem(error);
-  return problem(Problem::feature_disabled, error.message());
-}
-
 // Returns a source with the objects of all these. It ends with the first one that ends for a
 // reason. One that breaks off, because its member has gone, ends it only if no other remains.
 StreamPump::Source merged_source(std::vector<StreamPump::Source> sources) {
@@ -87,7 +82,7 @@ HandlerResult trace_next_activation(const Request& request, const TraceRequest& 
   if (auto tap = Tap::open(node.system(), grain, wanted.options))
     sources.push_back(tapped_messages(*std::move(tap), wanted, types));
   else if (!tap.error().is(ErrorCode::grain_not_registered))
-    return tap_problem(tap.error());
+    return problem(tap.error());
   const bool is_for_this_node = request.is_forwarded || request.has_query("node");
   Request brief = request;
   brief.headers["request-timeout"] = std::to_string(kReadTimeout / std::chrono::milliseconds(1));
@@ -135,7 +130,7 @@ Prepared trace(const Request& request, const operations::LocalNode& node,
         if (grain && !pid.is_running())
           return trace_next_activation(request, wanted, *grain, node, types, pump);
         auto tap = Tap::open(pid, wanted.options);
-        if (!tap) return tap_problem(tap.error());
+        if (!tap) return problem(tap.error());
         return offer_stream(request, tapped_messages(*std::move(tap), wanted, types), pump);
       }};
 }

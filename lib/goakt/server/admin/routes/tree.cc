@@ -22,6 +22,7 @@ struct Shape {
   Rates& rates;
   bool is_node_paused;
   Role role;
+  bool lacks_rates = false;  // a result: see Rates::of
 };
 
 // Returns true for the parent of all grains of one kind.
@@ -37,13 +38,19 @@ std::string name_in_tree(const Pid& pid) {
   return grain ? grain->name() : pid.name();
 }
 
-Json tree_node_json(const Pid& pid, std::string_view name, const Shape& shape) {
+Json tree_node_json(const Pid& pid, std::string_view name, Shape& shape) {
   Json json;
   json.set("name", name).set("kind", pid.is_system() ? std::string() : pid.kind());
   json.set("state", state_of(pid, shape.is_node_paused)).set("childCount", pid.children_count());
   json.set("mailbox", pid.mailbox_depth()).set("processed", pid.processed_count());
   json.set("restarts", pid.restart_count()).set("failures", pid.failure_count());
-  if (!pid.is_system()) json.set("ratePerSecond", shape.rates.of(pid).per_second);
+  if (!pid.is_system()) {
+    const auto rate = shape.rates.of(pid);
+    if (rate) json.set("ratePerSecond", rate->per_second);
+    shape.lacks_rates |= !rate;
+    const SubtreeLoad below = load_below(pid);
+    json.set("descendants", below.descendants).set("descendantsMailbox", below.waiting);
+  }
   if (pid.is_suspended())
     if (const auto facts = inspect(pid))
       json.set("stateReason", visible_error(facts->state_reason, shape.role));
@@ -58,7 +65,7 @@ constexpr std::int64_t kMaxTreeActors = 100'000;
 
 // The actor and `depth` levels of descendants. At depth 0 its children are only counted. `left` is
 // the number of actors that may still be added.
-Json subtree(const Pid& pid, std::string_view name, std::int64_t depth, const Shape& shape,
+Json subtree(const Pid& pid, std::string_view name, std::int64_t depth, Shape& shape,
              std::int64_t& left) {
   Json json = tree_node_json(pid, name, shape);
   if (depth == 0 || left <= 0) return json;
@@ -83,12 +90,9 @@ Json subtree(const Pid& pid, std::string_view name, std::int64_t depth, const Sh
   return json;
 }
 
-HandlerResult get_tree(const Request& request, const operations::LocalNode& node, Rates& rates) {
+HandlerResult whole_tree(const Request& request, const operations::LocalNode& node, Shape& shape) {
   const auto depth = query_number(request, "depth", 3, 0, 100);
   if (!depth) return problem(depth.error());
-  const auto most = query_number(request, "maxChildren", 20, 1, 10'000);
-  if (!most) return problem(most.error());
-  const Shape shape{*most, rates, node.is_paused(), request.role};
   std::int64_t left = kMaxTreeActors;
   const std::string_view root = request.query_value("root");
 
@@ -116,6 +120,16 @@ HandlerResult get_tree(const Request& request, const operations::LocalNode& node
   top.set("name", "root").set("children", std::move(guardians));
   json.set("root", std::move(top));
   return json_response(json);
+}
+
+HandlerResult get_tree(const Request& request, const operations::LocalNode& node, Rates& rates) {
+  const auto most = query_number(request, "maxChildren", 20, 1, 10'000);
+  if (!most) return problem(most.error());
+  Shape shape{*most, rates, node.is_paused(), request.role};
+  HandlerResult tree = whole_tree(request, node, shape);
+  if (!shape.lacks_rates) return tree;
+  Rates::await_samples();
+  return whole_tree(request, node, shape);
 }
 
 }  // namespace
