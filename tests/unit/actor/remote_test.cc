@@ -1,5 +1,6 @@
 #include "goakt/actor/ports/remote.h"
 
+#include "goakt/actor/inspection/mailbox_view.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/ask_group.h"
 #include "goakt/actor/ports/handle_table.h"
@@ -252,6 +253,23 @@ TEST_CASE("a handle that a handler has seen as its sender stays valid however lo
   CHECK(seen.tell(Text{"hi"}));
   CHECK(f.route->lines == std::vector<std::string>{std::string(kFar) + "seen hi"});
   CHECK(f.add(table, "seen") == seen);
+}
+
+TEST_CASE("the sender of a message stays valid however long the message waits") {
+  Fixture f;
+  HandleTable table(f.access, 4);
+  const auto actor = f.seeded.system->spawn_function("actor", [&](ReceiveContext& ctx) -> Status {
+    if (ctx.message<Text>() != nullptr) ctx.tell(ctx.sender(), Text{"reply"});
+    return {};
+  });
+  REQUIRE(hold_messages(*actor, "held", std::chrono::seconds(1)));
+  const Pid unused = f.add(table, "unused");
+  REQUIRE(f.access.tell(*actor, Message::of(Text{"wait"}), f.add(table, "sender")));
+  f.flood(table);
+  CHECK_FALSE(unused.is_running());
+  REQUIRE(actor->reinstate());
+  f.seeded.run();
+  CHECK(f.route->lines == std::vector<std::string>{std::string(kFar) + "sender reply"});
 }
 
 TEST_CASE("handles of the application are evicted only if they fill a quarter of the memory") {

@@ -19,10 +19,11 @@ constexpr int kHandleEvictionSteps = 4;
 
 }  // namespace
 
-HandleTable::HandleTable(const RemoteAccess& runtime, std::size_t capacity)
+HandleTable::HandleTable(const RemoteAccess& runtime, std::size_t capacity, Use use)
     : runtime_(runtime),
       shards_(std::clamp<std::size_t>(capacity / kMinHandlesOfShard, 1, kMaxHandleShards)),
-      shard_capacity_(capacity / shards_.size()) {}
+      shard_capacity_(capacity / shards_.size()),
+      use_(use) {}
 
 Result<Pid> HandleTable::find_or_add(const std::string& key,
                                      const std::function<Result<RemoteActor>()>& make) {
@@ -67,9 +68,14 @@ void HandleTable::attach(const std::string& key, const RemoteRoute& stand_in,
 void HandleTable::evict(Shard& shard, TimePoint now) {
   for (int step = 0; step < kHandleEvictionSteps && shard.queue.size() >= shard_capacity_; ++step) {
     if (now - shard.queue.front().queued < kMinIdleTime) return;
+    using Verdict = WaitingSenders::Verdict;
+    const Verdict verdict = use_ == Use::receivers
+                                ? Verdict::marked
+                                : waiting_senders_.judge(runtime_, shard.queue.front().queued, now);
+    if (verdict == Verdict::pending) return;
     const auto oldest = shard.handles.find(*shard.queue.front().key);
     shard.queue.pop_front();
-    if (internal::is_kept_handle(oldest->second))
+    if (verdict == Verdict::unknown || internal::is_kept_handle(oldest->second))
       shard.kept.push_back({&oldest->first, now});
     else if (at_limit(Limit::unused_handles, internal::release_if_unused(oldest->second)))
       shard.handles.erase(oldest);

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/pid.h"
 #include "goakt/actor/ports/remote.h"
+#include "goakt/actor/ports/waiting_senders.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
@@ -10,6 +11,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <functional>
 #include <memory>
@@ -25,9 +27,9 @@ namespace goakt {
 // Handles have no reference counts, so the table cannot know which of them are still in use. Most
 // only stand for the sender or the receiver of a passing message. Above its capacity, the table
 // evicts those that have not been used recently, with the second-chance algorithm, unless
-// RemoteHandles::pin has pinned them. The handles that the application has seen
-// (RemoteHandles::keep) do not count. They are evicted in the same way only if they fill a quarter
-// of the node's memory, so that the table has a bound.
+// RemoteHandles::pin has pinned them or they have sent a message that still waits. The handles that
+// the application has seen (RemoteHandles::keep) do not count. They are evicted in the same way
+// only if they fill a quarter of the node's memory, so that the table has a bound.
 //
 // An evicted handle behaves as if its actor had stopped, and the next lookup of its key creates a
 // new handle. Handles may outlive the table. Thread-safe; the table is sharded, so different keys
@@ -35,12 +37,15 @@ namespace goakt {
 class GOAKT_INTERNAL_API HandleTable {
  public:
   // A handle stays valid for at least this time after its last use, so that a flood of other keys
-  // does not take it from a handler or from a message in a mailbox. The table grows instead.
+  // does not take it from a message that is on its way. The table grows instead.
   static constexpr Duration kMinIdleTime = std::chrono::seconds(10);
   // The memory of a handle, with its cell, its address and its entry in this table.
   static constexpr std::size_t kBytesPerHandle = 640;
 
-  HandleTable(const RemoteAccess& runtime, std::size_t capacity);
+  // Says whether the handles of a table can be the senders of messages (WaitingSenders).
+  enum class Use : std::uint8_t { any, receivers };
+
+  HandleTable(const RemoteAccess& runtime, std::size_t capacity, Use use = Use::any);
 
   // Returns the handle for `key`. If there is none, calls `make`, which must not use the table.
   // Errors: invalid_argument if the table is far above its capacity, and those of `make` and of
@@ -85,6 +90,8 @@ class GOAKT_INTERNAL_API HandleTable {
   const RemoteAccess runtime_;
   std::vector<Shard> shards_;
   const std::size_t shard_capacity_;
+  const Use use_;
+  WaitingSenders waiting_senders_;
   std::atomic<bool> has_warned_{false};
 };
 

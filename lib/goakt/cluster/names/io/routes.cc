@@ -49,7 +49,8 @@ class CurrentRoute final : public RemoteRoute {
 }  // namespace
 
 Routes::Routes(std::shared_ptr<NameResolver> resolver)
-    : resolver_(std::move(resolver)), handles_(resolver_->runtime(), kKeptNameHandles) {}
+    : resolver_(std::move(resolver)),
+      handles_(resolver_->runtime(), kKeptNameHandles, HandleTable::Use::receivers) {}
 
 Routes::Shard& Routes::shard_of(std::string_view name) {
   return shards_[std::hash<std::string_view>()(name) % shards_.size()];
