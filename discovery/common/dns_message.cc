@@ -1,20 +1,19 @@
 #include "discovery/common/dns_message.h"
 
 #include "goakt/base/formats/big_endian.h"
+#include "goakt/net/endpoint.h"
 
 #include <algorithm>
-#include <arpa/inet.h>
 #include <arpa/nameser.h>
 #include <array>
-#include <netinet/in.h>
 #include <utility>
 
-// Names are converted and messages parsed by the resolver of the C library.
+// Names are converted and messages parsed by the resolver of the C library. Neither it nor c-ares
+// 1.18 can write a response.
 namespace goakt::discovery {
 
 namespace {
 
-constexpr int kMaxRecords = 200;
 constexpr std::uint16_t kUniqueClass = 0x8000;
 constexpr std::uint16_t kResponseFlags = 0x8400;
 
@@ -37,14 +36,13 @@ bool append_name(std::string& out, const std::string& name) {
 
 std::optional<std::string> encode_data(const DnsRecord& record) {
   std::string data;
-  std::array<char, sizeof(in6_addr)> ip;
   switch (record.type) {
     case DnsType::a:
     case DnsType::aaaa: {
-      const bool is_v4 = record.type == DnsType::a;
-      if (::inet_pton(is_v4 ? AF_INET : AF_INET6, record.ip.c_str(), ip.data()) != 1)
-        return std::nullopt;
-      return std::string(ip.data(), is_v4 ? sizeof(in_addr) : sizeof(in6_addr));
+      const auto ip = net::Endpoint::parse(record.ip, 0);
+      if (!ip || ip->is_v6() != (record.type == DnsType::aaaa)) return std::nullopt;
+      return std::string(reinterpret_cast<const char*>(ip->bytes().data()),
+                         ip->is_v6() ? NS_IN6ADDRSZ : NS_INADDRSZ);
     }
     case DnsType::txt:
       for (const std::string& text : record.texts) {
@@ -99,15 +97,16 @@ std::vector<std::string> decode_texts(std::string_view data) {
 bool decode_data(const ns_msg& message, const ns_rr& raw, DnsRecord& record) {
   const unsigned char* data = ns_rr_rdata(raw);
   const std::size_t size = ns_rr_rdlen(raw);
-  std::array<char, INET6_ADDRSTRLEN> ip{};
+  std::array<std::uint8_t, NS_IN6ADDRSZ> ip{};
   switch (record.type) {
     case DnsType::a:
-      if (size != sizeof(in_addr)) return false;
-      record.ip = ::inet_ntop(AF_INET, data, ip.data(), ip.size());
+      if (size != NS_INADDRSZ) return false;
+      record.ip = net::Endpoint::v4({data[0], data[1], data[2], data[3]}, 0).ip();
       return true;
     case DnsType::aaaa:
-      if (size != sizeof(in6_addr)) return false;
-      record.ip = ::inet_ntop(AF_INET6, data, ip.data(), ip.size());
+      if (size != ip.size()) return false;
+      std::copy_n(data, size, ip.begin());
+      record.ip = net::Endpoint::v6(ip, 0).ip();
       return true;
     case DnsType::txt:
       record.texts = decode_texts({reinterpret_cast<const char*>(data), size});
@@ -156,7 +155,6 @@ std::optional<DnsMessage> DnsMessage::decode(std::string_view bytes) {
   ns_rr record;
   for (const ns_sect section : {ns_s_qd, ns_s_an, ns_s_ns, ns_s_ar}) {
     const int count = ns_msg_count(raw, section);
-    if (count > kMaxRecords) return std::nullopt;
     for (int i = 0; i < count; ++i) {
       if (ns_parserr(&raw, section, i, &record) != 0) return std::nullopt;
       const auto type = static_cast<DnsType>(ns_rr_type(record));

@@ -51,7 +51,7 @@ struct DnsMessage {
 
   // Records are written as answers, without those whose name is invalid.
   std::string encode() const;
-  // Returns nothing if the bytes are not a message, or one with more than 200 records.
+  // Returns nothing if the bytes are not a message.
   static std::optional<DnsMessage> decode(std::string_view bytes);
 };
 

@@ -1,5 +1,8 @@
 #include "discovery/common/lan_socket.h"
 
+#include "goakt/base/formats/big_endian.h"
+#include "goakt/net/endpoint.h"
+
 #include <arpa/inet.h>
 #include <array>
 #include <cerrno>
@@ -25,9 +28,9 @@ bool is_multicast(std::uint32_t ip) {
 }
 
 std::optional<std::uint32_t> parse_ipv4(const std::string& text) {
-  in_addr address{};
-  if (::inet_pton(AF_INET, text.c_str(), &address) != 1) return std::nullopt;
-  return ntohl(address.s_addr);
+  const auto endpoint = net::Endpoint::parse(text, 0);
+  if (!endpoint || endpoint->is_v6()) return std::nullopt;
+  return load_big_endian<std::uint32_t>(reinterpret_cast<const char*>(endpoint->bytes().data()));
 }
 
 sockaddr_in socket_address(std::uint32_t ip, std::uint16_t port) {

@@ -88,11 +88,13 @@ Result<std::vector<DnsRecord>> query_records(const std::string& name, DnsType ty
   if (size < 0)
     return fail(ErrorCode::unreachable,
                 "resolve " + name + ": " + ::hstrerror(resolver.res_h_errno));
-  auto response = DnsMessage::decode({reinterpret_cast<const char*>(buffer.data()),
-                                      static_cast<std::size_t>(size)})
-                      .value_or(DnsMessage());
-  std::erase_if(response.records, [&](const DnsRecord& record) { return record.type != type; });
-  return std::move(response.records);
+  auto response = DnsMessage::decode(
+      {reinterpret_cast<const char*>(buffer.data()), static_cast<std::size_t>(size)});
+  if (!response)
+    return fail(ErrorCode::invalid_response,
+                "resolve " + name + ": the answer of the name server is unreadable");
+  std::erase_if(response->records, [&](const DnsRecord& record) { return record.type != type; });
+  return std::move(response->records);
 }
 
 // Returns the IP addresses of a host according to the chosen name server.
@@ -103,6 +105,9 @@ Result<std::vector<std::string>> query_ips(const std::string& host, const DnsSea
     if (search.options.ipv6 && type == DnsType::a) continue;
     auto records = query_records(host, type, search);
     if (!records) {
+      // The addresses of the other family alone could lack all members.
+      if (records.error().is(ErrorCode::invalid_response))
+        return unexpected(std::move(records).error());
       status = unexpected(std::move(records).error());
       continue;
     }

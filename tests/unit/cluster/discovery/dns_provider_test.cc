@@ -122,6 +122,7 @@ class NameServer {
     std::string response = message.encode();
     response.replace(0, 2, query, 0, 2);
     if (is_truncated) response[2] |= 0x02;
+    if (question.name.ends_with("cut.test") && question.type != DnsType::aaaa) response.pop_back();
     if (question.name.starts_with("broken"))
       response[3] = kServerFailure;
     else if (!is_known)
@@ -179,6 +180,25 @@ TEST_CASE("SRV records have the ports of the nodes, also if there are too many f
   REQUIRE_MESSAGE(found, (found ? "" : found.error().message()));
   REQUIRE(found->size() == records.size());
   CHECK(found->front() == "node-10.test:3310");
+}
+
+TEST_CASE("all addresses of an answer are found, however many there are") {
+  std::vector<DnsRecord> records(2'000, DnsRecord{.name = "nodes.test", .type = DnsType::a});
+  for (std::size_t i = 0; i < records.size(); ++i)
+    records[i].ip = "127.1." + std::to_string(i / 256) + "." + std::to_string(i % 256);
+  const NameServer server(records);
+  CHECK(find("nodes.test", server.address()).value_or(Texts()).size() == records.size());
+}
+
+TEST_CASE("an unreadable answer is an error, also if that for the other family is readable") {
+  const NameServer server({{.name = "cut.test", .type = DnsType::a, .ip = "127.0.0.1"},
+                           {.name = "cut.test", .type = DnsType::aaaa, .ip = "::1"},
+                           {.name = "_a.cut.test", .type = DnsType::srv, .target = "cut.test"}});
+  for (const std::string name : {"cut.test", "_a.cut.test"}) {
+    const auto found = find(name, server.address());
+    REQUIRE_FALSE(found);
+    CHECK(found.error().message().ends_with("is unreadable"));
+  }
 }
 
 TEST_CASE("unknown names and failures of the name server are errors") {
