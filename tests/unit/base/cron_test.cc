@@ -1,5 +1,6 @@
 #include "goakt/base/formats/cron.h"
 
+#include "goakt/base/formats/stored_cron.h"
 #include "goakt/base/random.h"
 #include "tests/unit/base/cron_oracle.h"
 
@@ -128,6 +129,35 @@ TEST_CASE("five fields have the weekdays of Unix, and become six") {
        {"0 9 1 * 1", "0 9 */2 * MON", "0 9 * * 8", "0 9 * * 5-1", "0 9 * * 1/2", "0 9 * * 5L",
         "0 9 * * 1#2", "0 9 * * 1,", "0 0 0 * *"})
     CHECK_MESSAGE(!CronExpression::parse(text).has_value(), text);
+}
+
+TEST_CASE("an expression of AWS, whose year is last, is refused with a remedy that works") {
+  const auto monday = read_time("2024-01-01T00:00:00");
+  for (const std::string text : {"0 12 * * ? *", "0 12 ? * 2 *", "0 12 ? * MON-FRI 2024"}) {
+    const auto cron = CronExpression::parse(text);
+    REQUIRE_FALSE(cron.has_value());
+    CHECK(cron.error().hint().find("put \"0 \" before them") != std::string::npos);
+    CHECK(write_time(next(parsed("0 " + text), monday)) == "2024-01-01T12:00:00");
+  }
+  CHECK(parsed("0 ? * ? *").text() == "0 0 * * * *");
+  // What is stored keeps its meaning.
+  CHECK(write_time(next(parse_stored_cron("0 12 * * ? *").value(), monday)) ==
+        "2024-01-01T00:12:00");
+}
+
+TEST_CASE("the aliases of Unix, and steps of a whole hour or day, are accepted") {
+  const std::pair<const char*, const char*> cases[] = {{"@midnight", "2024-01-02T00:00:00"},
+                                                       {"@annually", "2025-01-01T00:00:00"},
+                                                       {"*/60 * * * * *", "2024-01-01T00:01:00"},
+                                                       {"*/60 * * * *", "2024-01-01T01:00:00"},
+                                                       {"0 */24 * * *", "2024-01-02T00:00:00"}};
+  for (const auto& row : cases)
+    CHECK(write_time(next(parsed(row.first), read_time("2024-01-01T00:00:00"))) == row.second);
+  for (const std::string text : {"*/90 * * * *", "0 */48 * * *", "@every 5m", "@reboot"}) {
+    const auto cron = CronExpression::parse(text);
+    REQUIRE_FALSE(cron.has_value());
+    CHECK(cron.error().hint().find("an interval") != std::string::npos);
+  }
 }
 
 // A random valid field: wildcard, number, range, steps or a list of these.

@@ -16,8 +16,8 @@ namespace goakt {
 //
 //   second minute hour day-of-month month day-of-week [year]
 //
-// or one of @yearly, @monthly, @weekly, @daily and @hourly. Each field is `*`, `?` (the same as
-// `*`), or a comma-separated list of numbers, ranges `a-b`, and steps `a/n`, `a-b/n` and `*/n`.
+// or one of @yearly, @annually, @monthly, @weekly, @daily, @midnight and @hourly. Each field is `*`
+// (for days also `?`), or a list of numbers, ranges `a-b`, and steps `a/n`, `a-b/n` and `*/n`.
 // Months and weekdays may be English names of three letters; weekday 1 is Sunday. Further forms:
 //
 //   day-of-month  L     the last day of the month        L-n  n days before the last day

@@ -27,10 +27,9 @@ struct Alias {
   std::string_view expression;
 };
 
-constexpr Alias kAliases[] = {{"@yearly", "0 0 0 1 1 *"},
-                              {"@monthly", "0 0 0 1 * *"},
-                              {"@weekly", "0 0 0 * * 1"},
-                              {"@daily", "0 0 0 * * *"},
+constexpr Alias kAliases[] = {{"@yearly", "0 0 0 1 1 *"},  {"@annually", "0 0 0 1 1 *"},
+                              {"@monthly", "0 0 0 1 * *"}, {"@weekly", "0 0 0 * * 1"},
+                              {"@daily", "0 0 0 * * *"},   {"@midnight", "0 0 0 * * *"},
                               {"@hourly", "0 0 * * * *"}};
 
 tl::unexpected<Error> invalid_cron(std::string_view what) {
@@ -136,8 +135,13 @@ struct Field {
       GOAKT_TRY(from, value(parts[0]));
     }
     const auto step = number(parts[1]);
-    if (!step || !contains(from) || !contains(to) || *step < 1 || *step > upper)
-      return invalid_field("step", text);
+    if (!step || !contains(from) || !contains(to) || *step < 1) return invalid_field("step", text);
+    // A step of a whole round, such as 60 minutes, does what it says. A longer one would not.
+    if (*step > (lower == 0 && names.empty() ? upper + 1 : upper))
+      return unexpected(invalid_field("step", text)
+                            .value()
+                            .with_hint("a step begins again with each minute, hour, day, week, "
+                                       "month or year; use an interval for a longer period"));
     if (to < from) return backward_range("fill step values", parts[0]);
     return every(from, to, *step);
   }
@@ -248,6 +252,14 @@ Result<std::string> unix_weekday_names(std::string_view field) {
 // Translates an expression of Unix to six fields, and returns any other as it is.
 Result<std::string> with_seconds_field(std::string text) {
   const auto fields = split(text, ' ');
+  // AWS writes the minute first and the year last. Its `?` for a day would be the hour or the month
+  // here, and the expression would run at other times.
+  if (fields.size() == 6 && (fields[2] == "?" || fields[4] == "?"))
+    return unexpected(
+        invalid_cron("? stands for a day, not for an hour or a month")
+            .value()
+            .with_hint("six fields begin with the second; if yours end with the year, "
+                       "as in AWS, put \"0 \" before them"));
   if (fields.size() != 5) return text;
   if (!is_wildcard(fields[2]) && !is_wildcard(fields[4]))
     return unexpected(
@@ -256,7 +268,10 @@ Result<std::string> with_seconds_field(std::string text) {
             .with_hint("Unix runs such an expression on the days that match either field; use one "
                        "expression for the days of the month and another for the weekdays"));
   GOAKT_TRY(const std::string weekdays, unix_weekday_names(fields[4]));
-  return "0 " + text.substr(0, text.size() - fields[4].size()) + weekdays;
+  std::string six = "0";
+  for (std::size_t i = 0; i < 4; ++i)
+    six.append(" ").append(i != 2 && fields[i] == "?" ? "*" : fields[i]);
+  return six + " " + weekdays;
 }
 
 }  // namespace
@@ -269,6 +284,11 @@ class CronParser {
     std::string_view expression = cron.text_;
     for (const auto& alias : kAliases)
       if (alias.name == cron.text_) expression = alias.expression;
+    if (expression.starts_with('@'))
+      return unexpected(invalid_cron("unknown alias")
+                            .value()
+                            .with_hint("use @hourly, @daily, @midnight, @weekly, @monthly, @yearly "
+                                       "or @annually, or an interval"));
 
     auto fields = split(expression, ' ');
     if (fields.size() != 6 && fields.size() != 7) return invalid_cron("invalid expression length");

@@ -1,6 +1,7 @@
 #include "goakt/durable/storage/recurrence.h"
 
 #include "goakt/base/formats/counted.h"
+#include "goakt/base/formats/stored_cron.h"
 
 #include <algorithm>
 #include <charconv>
@@ -65,7 +66,7 @@ std::optional<Recurrence> Recurrence::next(WallTime now) const {
   if (cron.empty()) {
     run.planned += ((after - planned) / interval + 1) * interval;
   } else {
-    const Result<CronExpression> times = CronExpression::parse(cron);
+    const Result<CronExpression> times = parse_stored_cron(cron);
     const Result<Zone> named = Zone::named(zone);
     if (!times || !named) return std::nullopt;
     const auto time = times->next_after(std::chrono::floor<std::chrono::seconds>(after), *named);

@@ -5,6 +5,7 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/timers/scheduled_send.h"
 #include "goakt/base/formats/cron.h"
+#include "goakt/base/formats/stored_cron.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
@@ -105,7 +106,7 @@ std::optional<WallTime> next_run(const cluster::ScheduleRule& rule, WallTime mom
     const Duration interval = duration_in_rule(rule.every_ms);
     return first + ((moment - first) / interval + 1) * interval;
   }
-  const auto expression = CronExpression::parse(rule.cron);
+  const auto expression = parse_stored_cron(rule.cron);
   const auto zone = zone_of_rule(rule);
   if (!expression || !zone) return std::nullopt;
   const auto next = expression->next_after(std::chrono::floor<std::chrono::seconds>(moment), *zone);
