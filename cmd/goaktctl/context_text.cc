@@ -91,10 +91,8 @@ class TextEditor {
   // Columns count characters, not bytes.
   std::size_t offset(toml::source_position position) const {
     std::size_t at = line(position.line);
-    for (auto column = position.column; column > 1 && at < text_.size(); --column) {
-      ++at;
-      while (at < text_.size() && (static_cast<unsigned char>(text_[at]) & 0xC0) == 0x80) ++at;
-    }
+    for (auto column = position.column; column > 1 && at < text_.size(); --column)
+      at += std::max<std::size_t>(1, goakt::utf8_length(std::string_view(text_).substr(at)));
     return at;
   }
 

@@ -6,7 +6,7 @@ name=$(basename "$file" .tar.gz)
 lib=lib/$(dpkg-architecture -q DEB_HOST_MULTIARCH)
 
 # The system provides these libraries and their dependencies, and updates them. README.txt names their packages.
-system=("/$lib"/lib{archive.so.13,brotlienc.so.1,curl.so.4,dw.so.1,pq.so.5,sqlite3.so.0,stdc++.so.6})
+system=("/$lib"/lib{archive.so.13,brotlienc.so.1,curl.so.4,dw.so.1,pq.so.5,sqlite3.so.0,stdc++.so.6,systemd.so.0})
 
 dependencies() { ldd "$@" | awk '$2 == "=>" && $1 !~ /^libgoakt/ { print $3 }' | sort -u; }
 

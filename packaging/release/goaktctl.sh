@@ -20,17 +20,18 @@ autotools() (
 
 compile() { quietly g++ -std=c++20 -O1 -DNDEBUG -c "$@"; }
 
-from_source=(lib{cpp-httplib,fmt,jq,onig}-dev)
+from_source=(lib{cctz,cpp-httplib,fmt,jq,onig}-dev)
 fetch_sources "${from_source[@]}"
 quietly autotools libonig-*/ -C src
 quietly autotools jq-*/ src/builtin.inc libjq.la
 quietly python3 cpp-httplib-*/split.py --out .
 compile httplib.cc -DCPPHTTPLIB_USE_POLL $(pkg-config --cflags cpp-httplib)
 compile -x c++ /usr/include/toml++/toml.h -o toml.o -DTOML_IMPLEMENTATION $(pkg-config --cflags tomlplusplus)
+compile -I cctz-*/include cctz-*/src/{civil_time_detail,zone_info_source}.cc cctz-*/src/time_zone_{fixed,format,if,impl,info,libc,lookup,posix}.cc
 compile fmtlib-*/src/format.cc
 compile "$top/packaging/release/static_goaktctl.cc"
 
 quietly g++ -static-pie -s -Wl,--gc-sections,--wrap=X509_get_default_cert_file -o "$file" \
   "$build"/cmd/goaktctl/CMakeFiles/goaktctl.dir/Unity/*.o "$build"/lib/libgoakt_{ctl,admin_client,net,config,base}.a \
-  ./*.o jq-*/.libs/libjq.a libonig-*/src/.libs/libonig.a -l{yaml,archive,zstd,ssl,crypto,z,brotli{enc,dec,common}}
-licenses "${from_source[@]}" lib{tomlplusplus,yaml,archive,zstd,ssl,brotli,c6}-dev zlib1g-dev libstdc++6 >"$file.licenses.txt"
+  ./*.o jq-*/.libs/libjq.a libonig-*/src/.libs/libonig.a -l{boost_url,utf8proc,yaml,archive,zstd,ssl,crypto,z,brotli{enc,dec,common}}
+licenses "${from_source[@]}" lib{boost1.81,tomlplusplus,utf8proc,yaml,archive,zstd,ssl,brotli,c6}-dev zlib1g-dev libstdc++6 >"$file.licenses.txt"

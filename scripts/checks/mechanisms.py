@@ -50,10 +50,11 @@ RULES = [
     Rule(r"<httplib\.h>", "use http::Client; only goaktctl uses cpp-httplib", ("server/admin/client/http_connection.cc",)),
     Rule(r"\bcurl_(?:easy_init|multi_init|global_init|url)\(", "use http::Client or http::CurlRequest", ("net/http/client/curl_request.", "net/http/client/url.cc")),
     Rule(r"\b(?:getaddrinfo|gethostbyname\w*)\(|\b(?:tcp|udp)::resolver\b", "use net::resolve_host or net::resolve", ("net/host_names.cc",)),
-    # The other exceptions read what is not the URL of an HTTP server: a request line, an origin, a file name, a NATS server, free text.
-    Rule(r'(?:find|starts_with)\("(?:https?)?://"', "use http::Address::parse",
-         ("net/http/client/address.cc", "net/http/server/internal/request_parser.cc", "server/common/auth/cors.cc",
-          "server/common/jwt/issuer.cc", "net/nats/nats_client.cc", "base/formats/safe_text.cc")),
+    # The other exceptions read what is not the URL of a server: a request line, a file name, free text.
+    Rule(r'(?:find|starts_with)\("(?:https?)?://"', "use http::Address::parse or ServerUrl::parse",
+         ("base/formats/server_url.cc", "net/http/server/internal/request_parser.cc", "server/common/jwt/issuer.cc",
+          "base/formats/safe_text.cc")),
+    Rule(r"\binet_(?:pton|ntop)\(", "use parse_ip_address or net::Endpoint"),
 
     # Following and authentication
     Rule(r"\bserver::Stream\b|\bresponder\.stream\(|\.subscribe =", "send a streamed body with server::LiveBody, which needs no thread",
@@ -100,7 +101,7 @@ RULES = [
     # Formats, backoff and caches
     Rule(r"#include <nlohmann/", "use Json, or wire::Value for payloads", ("base/formats/json.cc", "remote/wire/value_reader.cc")),
     Rule(r'"\\\\u(?:00|[{%"])', "use append_json_string of base/formats/json_string.h",
-         ("base/formats/json_string.cc", "plugin/http_client/internal/details.cc")),  # The latter reads escapes.
+         ("cmd/goaktctl/requests/yaml_parser.cc", "base/formats/json_string.cc", "plugin/http_client/internal/details.cc")),  # The latter reads escapes.
     Rule(r"__builtin_bswap|\bshift -= 8\b|\b(\w+) = \1 << 8 \|", "use base/formats/big_endian.h", ("base/formats/big_endian.h",)),
     Rule(r"0123456789\+/|'\+', '-'\)|EVP_(?:En|De)codeBlock", "use the base64 functions of base/text.h", ("base/text.cc",)),
     Rule(r"(?i)0xedb88320", "use the CRC-32 of zlib"),

@@ -1,6 +1,7 @@
 #include "output/text.h"
 
 #include "goakt/base/formats/timestamp.h"
+#include "goakt/base/formats/utf8.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>
@@ -18,28 +19,13 @@ struct Character {
   std::size_t width;
 };
 
-bool is_wide(char32_t c) {
-  return (c >= 0x1100 && c <= 0x115F) || (c >= 0x2E80 && c <= 0xA4CF) ||
-         (c >= 0xAC00 && c <= 0xD7A3) || (c >= 0xF900 && c <= 0xFAFF) ||
-         (c >= 0xFE30 && c <= 0xFE6F) || (c >= 0xFF00 && c <= 0xFF60) ||
-         (c >= 0x1F300 && c <= 0x1FAFF);
-}
-
-bool is_combining(char32_t c) {
-  return (c >= 0x300 && c <= 0x36F) || (c >= 0x200B && c <= 0x200F) || (c >= 0xFE00 && c <= 0xFE0F);
-}
-
 std::vector<Character> characters(std::string_view text) {
   std::vector<Character> all;
-  for (std::size_t i = 0; i < text.size();) {
-    const auto lead = static_cast<unsigned char>(text[i]);
-    std::size_t size = lead < 0x80 ? 1 : lead >= 0xF0 ? 4 : lead >= 0xE0 ? 3 : lead >= 0xC0 ? 2 : 1;
-    size = std::min(size, text.size() - i);
-    char32_t code = size == 1 ? lead : lead & (0xFFU >> (size + 1));
-    for (std::size_t k = 1; k < size; ++k)
-      code = code << 6 | (static_cast<unsigned char>(text[i + k]) & 0x3F);
-    all.push_back({i, size, is_combining(code) ? 0U : is_wide(code) ? 2U : 1U});
-    i += size;
+  for (std::size_t i = 0; i < text.size(); i += all.back().size) {
+    const auto [code, size] = goakt::first_character(text.substr(i));
+    // The writers replace control characters and invalid bytes by a question mark.
+    const bool is_replaced = size == 0 || goakt::is_control_character(text.substr(i, size));
+    all.push_back({i, std::max<std::size_t>(1, size), is_replaced ? 1 : goakt::column_width(code)});
   }
   return all;
 }

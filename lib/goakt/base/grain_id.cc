@@ -1,5 +1,6 @@
 #include "goakt/base/grain_id.h"
 
+#include "goakt/base/formats/utf8.h"
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
 
@@ -18,26 +19,13 @@ bool is_unescaped(char c) {
   return is_letter_or_digit(c) || c == '.' || c == '-';
 }
 
-// Removes the first character of a text that is not empty. Returns false if it is not UTF-8, or is
-// a control character.
-bool take_printable(std::string_view& text) {
-  const auto lead = static_cast<unsigned char>(text.front());
-  const std::size_t size = lead < 0x80 ? 1 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;
-  if ((lead & 0xc0) == 0x80 || lead > 0xf4 || text.size() < size) return false;
-  char32_t code = size == 1 ? lead : lead & (0x7fu >> size);
-  for (const char c : text.substr(1, size - 1)) {
-    if ((c & 0xc0) != 0x80) return false;
-    code = code << 6 | static_cast<char32_t>(c & 0x3f);
-  }
-  text.remove_prefix(size);
-  constexpr char32_t kSmallest[] = {0x20, 0xa0, 0x800, 0x10000};
-  return code >= kSmallest[size - 1] && code != 0x7f && (code < 0xd800 || code > 0xdfff) &&
-         code <= 0x10ffff;
-}
-
+// Returns false if the text is not UTF-8, or has a control character.
 bool is_printable_text(std::string_view text) {
-  while (!text.empty())
-    if (!take_printable(text)) return false;
+  while (!text.empty()) {
+    const auto [code, size] = first_character(text);
+    if (size == 0 || code < 0x20 || (code >= 0x7f && code < 0xa0)) return false;
+    text.remove_prefix(size);
+  }
   return true;
 }
 

@@ -1,26 +1,53 @@
 #include "goakt/base/host_port.h"
 
-#include "goakt/base/formats/host_pattern.h"
+#include <boost/asio/ip/address.hpp>
 
-#include <arpa/inet.h>
+#include <algorithm>
 #include <charconv>
-#include <netinet/in.h>
 #include <system_error>
 
 namespace goakt {
 
 namespace {
 
-std::optional<in6_addr> ipv6_bytes(std::string_view host) {
-  in6_addr bytes{};
-  // The first test spares the usual hosts a copy, and inet_pton() would stop at a zero byte.
-  if (host.find(':') == std::string_view::npos || host.find('\0') != std::string_view::npos ||
-      ::inet_pton(AF_INET6, std::string(host).c_str(), &bytes) != 1)
-    return std::nullopt;
-  return bytes;
+namespace asio_ip = boost::asio::ip;
+
+std::optional<asio_ip::address> asio_address(std::string_view text) {
+  // Asio would accept any zone, and stop at a zero byte.
+  if (text.find_first_of(std::string_view("%\0", 2)) != std::string_view::npos) return std::nullopt;
+  boost::system::error_code error;
+  asio_ip::address address = asio_ip::make_address(std::string(text), error);
+  if (error) return std::nullopt;
+  return address;
+}
+
+// Reads ::ffff:10.0.0.4 as 10.0.0.4.
+std::optional<asio_ip::address> unmapped_address(std::string_view text) {
+  std::optional<asio_ip::address> address = asio_address(text);
+  if (!address || address->is_v4() || !address->to_v6().is_v4_mapped()) return address;
+  return asio_ip::address(asio_ip::make_address_v4(asio_ip::v4_mapped, address->to_v6()));
+}
+
+std::string_view without_zone(std::string_view host) {
+  return host.substr(0, host.find('%'));
 }
 
 }  // namespace
+
+std::optional<IpAddress> parse_ip_address(std::string_view text) {
+  const std::optional<asio_ip::address> address = asio_address(text);
+  if (!address) return std::nullopt;
+  if (address->is_v6()) return address->to_v6().to_bytes();
+  return asio_ip::make_address_v6(asio_ip::v4_mapped, address->to_v4()).to_bytes();
+}
+
+std::string format_ipv4(const std::array<std::uint8_t, 4>& address) {
+  return asio_ip::address_v4(address).to_string();
+}
+
+std::string format_ipv6(const IpAddress& address) {
+  return asio_ip::address_v6(address).to_string();
+}
 
 std::optional<HostPortView> split_host_port(std::string_view text) {
   const auto colon = text.rfind(':');
@@ -42,11 +69,23 @@ std::optional<HostPortView> split_host_port(std::string_view text) {
 std::optional<HostPort> parse_host_port(std::string_view text) {
   const auto parts = split_host_port(text);
   if (!parts) return std::nullopt;
-  const auto bytes = ipv6_bytes(parts->host);
-  if (!bytes) return HostPort{std::string(parts->host), parts->port};
-  char canonical[INET6_ADDRSTRLEN] = {};
-  ::inet_ntop(AF_INET6, &*bytes, canonical, sizeof canonical);
-  return HostPort{canonical, parts->port};
+  if (is_ipv6(parts->host)) return HostPort{asio_address(parts->host)->to_string(), parts->port};
+  if (parts->host.find(':') != std::string_view::npos && !is_ipv6(without_zone(parts->host)))
+    return std::nullopt;
+  return HostPort{std::string(parts->host), parts->port};
+}
+
+std::optional<std::string> ipv6_advice(std::string_view text) {
+  if (const std::size_t slashes = text.find("//"); slashes != std::string_view::npos)
+    text.remove_prefix(slashes + 2);
+  text = text.substr(0, text.find_first_of("/?#"));
+  text.remove_prefix(text.rfind('@') + 1);  // Without an @, npos + 1 is 0.
+  if (std::ranges::count(text, ':') < 2) return std::nullopt;
+  const std::size_t end = text.find(']');
+  if (!text.starts_with('[') || end == std::string_view::npos)
+    return "an IPv6 address needs brackets before its port, as in [::1]:4258";
+  if (is_ipv6(without_zone(text.substr(1, end - 1)))) return std::nullopt;
+  return "the text in brackets is not an IPv6 address";
 }
 
 std::string canonical_host_port(std::string_view text) {
@@ -55,7 +94,8 @@ std::string canonical_host_port(std::string_view text) {
 }
 
 bool is_ipv6(std::string_view host) {
-  return ipv6_bytes(host).has_value();
+  // The first test spares the usual hosts a copy.
+  return host.find(':') != std::string_view::npos && asio_address(host).has_value();
 }
 
 bool has_ipv6_host(std::string_view host_port) {
@@ -74,22 +114,18 @@ std::string join_host_port(std::string_view host, std::int64_t port) {
 }
 
 bool is_loopback(const std::string& host) {
-  in_addr v4{};
-  if (::inet_pton(AF_INET, host.c_str(), &v4) == 1) return ntohl(v4.s_addr) >> 24 == 127;
-  const auto v6 = ipv6_bytes(host);
-  if (!v6) return host == "localhost";
-  return IN6_IS_ADDR_LOOPBACK(&*v6) || (IN6_IS_ADDR_V4MAPPED(&*v6) && v6->s6_addr[12] == 127);
+  const std::optional<asio_ip::address> address = unmapped_address(host);
+  return address ? address->is_loopback() : host == "localhost";
 }
 
 bool is_unspecified(std::string_view host) {
-  const auto address = parse_ip_address(host);
-  return address == IpAddress{} || address == parse_ip_address("0.0.0.0");
+  const std::optional<asio_ip::address> address = unmapped_address(host);
+  return address && address->is_unspecified();
 }
 
 bool is_link_local(std::string_view host) {
-  const auto v6 = ipv6_bytes(host.substr(0, host.find('%')));
-  if (v6) return IN6_IS_ADDR_LINKLOCAL(&*v6);
-  return host.starts_with("169.254.") && parse_ip_address(host).has_value();
+  if (is_ipv6(without_zone(host))) return asio_address(without_zone(host))->to_v6().is_link_local();
+  return host.starts_with("169.254.") && asio_address(host).has_value();
 }
 
 }  // namespace goakt

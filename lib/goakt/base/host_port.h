@@ -2,12 +2,24 @@
 
 #include "goakt/base/export.h"
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 
 namespace goakt {
+
+// An IPv6 address in network byte order. An IPv4 address has the form ::ffff:10.0.0.4, so that its
+// two spellings are equal.
+using IpAddress = std::array<std::uint8_t, 16>;
+
+// Parses "10.0.0.4" or "::1", without brackets or a zone.
+GOAKT_INTERNAL_API std::optional<IpAddress> parse_ip_address(std::string_view text);
+
+// Return the canonical form of an address (RFC 5952).
+std::string format_ipv4(const std::array<std::uint8_t, 4>& address);
+std::string format_ipv6(const IpAddress& address);
 
 // A host and a port, as people write network addresses: "10.0.0.4:3322", "localhost:4258",
 // "[::1]:4258". The host is a name or an IP address and is not checked any further.
@@ -30,8 +42,13 @@ struct HostPortView {
 GOAKT_INTERNAL_API std::optional<HostPortView> split_host_port(std::string_view text);
 
 // As split_host_port(), but gives an IPv6 address its canonical form (RFC 5952). Addresses of nodes
-// are compared as texts, and FD00:0::01 must equal fd00::1.
+// are compared as texts, and FD00:0::01 must equal fd00::1. Also returns nothing if a host with a
+// colon is not an IPv6 address.
 GOAKT_INTERNAL_API std::optional<HostPort> parse_host_port(std::string_view text);
+
+// For a HOST:PORT or a URL that was refused: returns what is wrong with its IPv6 address, if
+// anything. The advice does not quote the text.
+GOAKT_INTERNAL_API std::optional<std::string> ipv6_advice(std::string_view text);
 
 // Returns HOST:PORT with the canonical form of an IPv6 address, and any other text unchanged.
 GOAKT_INTERNAL_API std::string canonical_host_port(std::string_view text);

@@ -1,5 +1,7 @@
 #include "goakt/base/text.h"
 
+#include "goakt/base/formats/utf8.h"
+
 #include <openssl/evp.h>
 
 #include <algorithm>
@@ -143,17 +145,7 @@ constexpr char to_upper(char c) {
 }  // namespace
 
 std::size_t utf8_length(std::string_view text) {
-  const auto byte = [text](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-  const unsigned lead = byte(0);
-  if (lead < 0x80) return 1;
-  const std::size_t length = lead >= 0xf0 ? 4 : lead >= 0xe0 ? 3 : 2;
-  if (lead < 0xc2 || lead > 0xf4 || text.size() < length) return 0;
-  for (std::size_t i = 1; i < length; ++i)
-    if ((byte(i) & 0xc0) != 0x80) return 0;
-  // Overlong forms, surrogates, and values above U+10FFFF.
-  const bool is_invalid = (lead == 0xe0 && byte(1) < 0xa0) || (lead == 0xed && byte(1) > 0x9f) ||
-                          (lead == 0xf0 && byte(1) < 0x90) || (lead == 0xf4 && byte(1) > 0x8f);
-  return is_invalid ? 0 : length;
+  return first_character(text).size;
 }
 
 std::string lower_case(std::string_view text) {

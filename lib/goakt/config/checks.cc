@@ -225,9 +225,11 @@ void check_member(const Settings& settings, Checks& checks) {
   }
   for (const std::string& host : settings.get(kDiscoveryStaticHosts)) {
     const auto address = parse_host_port(host);
+    const auto advice = ipv6_advice(host);
     if (!address || address->port == 0)
       checks.report(kDiscoveryStaticHosts,
-                    "\"" + host + "\" must be a host with a port, such as 10.0.0.1:3322");
+                    "\"" + host + "\" must be a host with a port, such as 10.0.0.1:3322" +
+                        (advice ? "; " + *advice : ""));
   }
 }
 

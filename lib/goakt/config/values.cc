@@ -6,7 +6,6 @@
 #include "goakt/base/uuid.h"
 
 #include <algorithm>
-#include <arpa/inet.h>
 #include <charconv>
 #include <chrono>
 
@@ -55,6 +54,7 @@ std::optional<std::string> text_error(const Key& key, const std::string& text) {
       return "must be an IPv4 address";
     case Form::host_port:
       if (text.empty() || parse_host_port(text)) return std::nullopt;
+      if (const auto advice = ipv6_advice(text)) return "must be HOST:PORT; " + *advice;
       return "must be an address such as 127.0.0.1:4258";
     case Form::store_id:
       if (text == "auto" || text == "any" || !Uuid::parse(text).value_or(Uuid()).is_none())
@@ -117,9 +117,7 @@ std::optional<std::string> value_error(const Key& key, const std::string& text) 
 }
 
 bool is_ip(const std::string& text) {
-  in6_addr address{};
-  return ::inet_pton(AF_INET, text.c_str(), &address) == 1 ||
-         ::inet_pton(AF_INET6, text.c_str(), &address) == 1;
+  return parse_ip_address(text).has_value();
 }
 
 std::optional<std::int64_t> parse_whole_number(std::string_view text) {

@@ -4,7 +4,6 @@
 #include "goakt/base/host_port.h"
 
 #include <algorithm>
-#include <arpa/inet.h>
 #include <charconv>
 #include <net/if.h>
 
@@ -22,24 +21,23 @@ std::uint32_t scope_number(const std::string& name) {
 }  // namespace
 
 Result<Endpoint> Endpoint::parse(std::string_view ip, std::uint16_t port) {
-  Endpoint endpoint;
-  endpoint.port_ = port;
-  std::string text(ip);
-  if (::inet_pton(AF_INET, text.c_str(), endpoint.ip_.data()) == 1) return endpoint;
-  endpoint.is_v6_ = true;
-  if (const auto percent = text.find('%'); percent != std::string::npos) {
-    endpoint.scope_ = scope_number(text.substr(percent + 1));
-    text.resize(percent);
-    if (endpoint.scope_ == 0) text.clear();
+  const std::size_t percent = ip.find('%');
+  const bool has_zone = percent != std::string_view::npos;
+  const std::optional<IpAddress> bytes = parse_ip_address(ip.substr(0, percent));
+  if (bytes && is_ipv6(ip.substr(0, percent))) {
+    const std::uint32_t scope = has_zone ? scope_number(std::string(ip.substr(percent + 1))) : 0;
+    if (!has_zone || scope != 0) return v6(*bytes, port, scope);
+  } else if (bytes && !has_zone) {
+    return v4({(*bytes)[12], (*bytes)[13], (*bytes)[14], (*bytes)[15]}, port);
   }
-  if (::inet_pton(AF_INET6, text.c_str(), endpoint.ip_.data()) == 1) return endpoint;
   return unexpected(errors::invalid_tcp_address(ip).with_hint("give an IP address, not a name"));
 }
 
 Result<Endpoint> Endpoint::parse(std::string_view ip_and_port) {
   const auto address = parse_host_port(ip_and_port);
   if (address) return parse(address->host, address->port);
-  return unexpected(errors::invalid_tcp_address(ip_and_port));
+  return unexpected(
+      errors::invalid_tcp_address(ip_and_port).with_hint(ipv6_advice(ip_and_port).value_or("")));
 }
 
 Endpoint Endpoint::loopback(std::uint16_t port) {
@@ -74,9 +72,7 @@ Endpoint Endpoint::with_port(std::uint16_t port) const noexcept {
 }
 
 std::string Endpoint::ip() const {
-  char text[INET6_ADDRSTRLEN] = {};
-  ::inet_ntop(is_v6_ ? AF_INET6 : AF_INET, ip_.data(), text, sizeof text);
-  std::string out = text;
+  std::string out = is_v6_ ? format_ipv6(ip_) : format_ipv4({ip_[0], ip_[1], ip_[2], ip_[3]});
   if (scope_ != 0) {
     char name[IF_NAMESIZE] = {};
     out += '%';

@@ -1,8 +1,9 @@
 find_package(CLI11 CONFIG REQUIRED)
 find_library(GOAKT_CJOSE cjose REQUIRED)
+find_library(GOAKT_SYSTEMD systemd REQUIRED)
 goakt_component(NAME server PCH goakt_runtime_pch EXCEPT admin/client UNITS admin DEPENDS node
                 EXTERNAL CLI11::CLI11 fmt::fmt OpenSSL::SSL protobuf::libprotobuf ${GOAKT_CJOSE} ${GOAKT_RE2}
-                         ${CMAKE_DL_LIBS})
+                         ${GOAKT_SYSTEMD} ${CMAKE_DL_LIBS})
 target_compile_definitions(goakt_server PRIVATE GOAKT_VERSION="${PROJECT_VERSION}")
 add_subdirectory(admin/client)
 

@@ -4,7 +4,6 @@
 #include "goakt/base/text.h"
 
 #include <algorithm>
-#include <arpa/inet.h>
 #include <charconv>
 
 namespace goakt {
@@ -26,15 +25,6 @@ bool is_domain_name(std::string_view text) {
 }
 
 }  // namespace
-
-std::optional<IpAddress> parse_ip_address(std::string_view text) {
-  const bool is_v4 = text.find(':') == std::string_view::npos;
-  const std::string v6 = std::string(is_v4 ? "::ffff:" : "").append(text);
-  IpAddress address{};
-  if (is_v4 && text.find('.') == std::string_view::npos) return std::nullopt;
-  if (::inet_pton(AF_INET6, v6.c_str(), address.data()) != 1) return std::nullopt;
-  return address;
-}
 
 std::optional<HostPattern> HostPattern::parse(std::string_view text) {
   if (const std::size_t slash = text.find('/'); slash != std::string_view::npos)

@@ -1,21 +1,14 @@
 #pragma once
 
 #include "goakt/base/export.h"
+#include "goakt/base/host_port.h"
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 
 namespace goakt {
-
-// An IPv6 address in network byte order. An IPv4 address has the form ::ffff:10.0.0.4, so that its
-// two spellings are equal.
-using IpAddress = std::array<std::uint8_t, 16>;
-
-// Parses "10.0.0.4" or "::1".
-GOAKT_INTERNAL_API std::optional<IpAddress> parse_ip_address(std::string_view text);
 
 // A pattern that matches servers by host name, IP address or network. It is used in settings that
 // list hosts, such as the hosts that activities are allowed to call. Examples:

@@ -1,6 +1,7 @@
 #include "goakt/base/formats/json_string.h"
 
 #include "goakt/base/formats/safe_text.h"
+#include "goakt/base/formats/utf8.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>
@@ -32,9 +33,7 @@ std::string json_escape_of(std::string_view character, JsonEscapes escapes) {
   if (character.size() == 1) return "\\u00" + hex_encode(character);
   if (escapes != JsonEscapes::printable || !is_control_character(character))
     return std::string(character);
-  unsigned code = static_cast<unsigned char>(character.front()) & 0x0FU;
-  for (const char c : character.substr(1))
-    code = code << 6 | (static_cast<unsigned char>(c) & 0x3FU);
+  const char32_t code = first_character(character).code;
   return "\\u" + hex_encode(std::string{static_cast<char>(code >> 8), static_cast<char>(code)});
 }
 

@@ -2,41 +2,34 @@
 
 #include "goakt/base/text.h"
 
+#include <boost/url/encode.hpp>
+#include <boost/url/grammar/lut_chars.hpp>
+#include <boost/url/pct_string_view.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
+
+#include <algorithm>
+
 namespace goakt {
 
 namespace {
 
-// Encodes all but letters, digits and the characters of `kept`.
-std::string percent_encode_except(std::string_view text, std::string_view kept) {
-  constexpr std::string_view kHex = "0123456789ABCDEF";
-  std::string out;
-  out.reserve(text.size());
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (is_letter_or_digit(c) || kept.find(c) != std::string_view::npos) {
-      out.push_back(c);
-    } else {
-      out.push_back('%');
-      out.push_back(kHex[byte >> 4]);
-      out.push_back(kHex[byte & 15]);
-    }
-  }
-  return out;
-}
+constexpr boost::urls::grammar::lut_chars kKeptInNames =
+    boost::urls::unreserved_chars + "/:@" - "~";
+constexpr boost::urls::grammar::lut_chars kInertInShell = kKeptInNames + "+,=%";
 
 bool is_inert_in_shell(std::string_view text) {
-  return percent_encode_except(text, "-_./:@+,=%") == text;
+  return std::ranges::all_of(text, [](char c) { return kInertInShell(c); });
 }
 
 }  // namespace
 
 std::string percent_encode(std::string_view text) {
-  return percent_encode_except(text, "-_.~");
+  return boost::urls::encode(text, boost::urls::unreserved_chars);
 }
 
 std::string name_word(std::string_view noun, std::string_view id) {
   if (is_inert_in_shell(id)) return std::string(noun).append("/").append(id);
-  return std::string(noun) + "%/" + percent_encode_except(id, "-_./:@");
+  return std::string(noun) + "%/" + boost::urls::encode(id, kKeptInNames);
 }
 
 std::string hint_word(std::string_view noun, std::string_view id) {
@@ -47,18 +40,9 @@ std::string hint_word(std::string_view noun, std::string_view id) {
 }
 
 bool percent_decode(std::string_view text, std::string& out) {
-  out.clear();
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      out.push_back(text[i]);
-      continue;
-    }
-    if (i + 2 >= text.size()) return false;
-    const auto byte = hex_decode(text.substr(i + 1, 2));
-    if (!byte) return false;
-    out += *byte;
-    i += 2;
-  }
+  const auto encoded = boost::urls::make_pct_string_view(text);
+  if (!encoded) return false;
+  out = encoded->decode();
   return true;
 }
 

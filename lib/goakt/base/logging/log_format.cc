@@ -1,8 +1,8 @@
 #include "goakt/base/logging/log_format.h"
 
-#include "goakt/base/checked_time.h"
 #include "goakt/base/formats/json_string.h"
 #include "goakt/base/formats/safe_text.h"
+#include "goakt/base/formats/timestamp.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>
@@ -10,7 +10,6 @@
 #include <cmath>
 #include <fmt/format.h>
 #include <iterator>
-#include <time.h>
 #include <utility>
 
 namespace goakt {
@@ -18,20 +17,6 @@ namespace goakt {
 namespace {
 
 using Kind = LogValue::Kind;
-
-struct Moment {
-  tm date{};
-  std::int64_t microseconds = 0;
-};
-
-Moment moment_of(WallTime time) {
-  const SplitTime split(time);
-  const auto since_epoch = static_cast<time_t>(split.whole.time_since_epoch().count());
-  Moment moment;
-  gmtime_r(&since_epoch, &moment.date);
-  moment.microseconds = split.rest / std::chrono::microseconds(1);
-  return moment;
-}
 
 std::string_view file_name(const std::source_location& where) {
   const std::string_view path = where.file_name();
@@ -187,9 +172,9 @@ std::string_view padded(LogLevel level) {
 }
 
 void format_text(const LogRecord& record, std::string& out) {
-  const auto [date, microseconds] = moment_of(record.time);
-  fmt::format_to(std::back_inserter(out), "{:02}:{:02}:{:02}.{:03} {}", date.tm_hour, date.tm_min,
-                 date.tm_sec, microseconds / 1000, padded(record.level));
+  const std::string time = format_timestamp(record.time);
+  const std::string_view time_of_day = std::string_view(time).substr(11, 12);
+  fmt::format_to(std::back_inserter(out), "{} {}", time_of_day, padded(record.level));
   if (!record.logger.empty()) append_log_text("logger", record.logger, false, out += ' ');
   out += "  ";
   append_log_text("msg", record.message, false, out);
@@ -208,11 +193,8 @@ void format_text(const LogRecord& record, std::string& out) {
 }
 
 void format_json(const LogRecord& record, std::string& out) {
-  const auto [date, microseconds] = moment_of(record.time);
-  fmt::format_to(std::back_inserter(out),
-                 R"({{"ts":"{:04}-{:02}-{:02}T{:02}:{:02}:{:02}.{:06}Z","level":"{}")",
-                 date.tm_year + 1900, date.tm_mon + 1, date.tm_mday, date.tm_hour, date.tm_min,
-                 date.tm_sec, microseconds, to_string(record.level));
+  fmt::format_to(std::back_inserter(out), R"({{"ts":"{}","level":"{}")",
+                 format_timestamp(record.time, Fraction::microseconds), to_string(record.level));
   if (!record.logger.empty()) append_json_field({"logger", record.logger}, out);
   if (!has_own_caller(record))
     fmt::format_to(std::back_inserter(out), R"(,"caller":"{}:{}")", file_name(record.where),

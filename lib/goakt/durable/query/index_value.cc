@@ -132,18 +132,10 @@ std::optional<QueryValue::Time> duration_in_text(std::string_view text) {
   return QueryValue::Time{true, *seconds, (text.starts_with('-') ? -1 : 1) * std::int64_t{*nanos}};
 }
 
-// A Timestamp has the years 1 to 9999, and WallTime only 1678 to 2261. The calendar repeats every
-// 400 years, so the date is read as the same one between 1800 and 2199.
 std::optional<QueryValue::Time> timestamp_in_text(std::string_view text) {
-  constexpr std::int64_t kSecondsOf400Years = std::int64_t{146'097} * 86'400;
-  const std::optional<std::uint16_t> year = integer_in_text<std::uint16_t>(text.substr(0, 4));
-  if (!year || text.size() < 4) return {};
-  const int near_year = 1800 + (*year + 200) % 400;
-  const std::optional<WallTime> near = parse_timestamp(std::to_string(near_year).append(text, 4));
-  if (!near) return {};
-  QueryValue::Time time = std::get<QueryValue::Time>(QueryValue(*near).get());
-  time.seconds += (*year - near_year) / 400 * kSecondsOf400Years;
-  return time;
+  const std::optional<WideTime> time = parse_wide_timestamp(text);
+  if (!time) return {};
+  return QueryValue::Time{false, time->whole.time_since_epoch().count(), time->rest.count()};
 }
 
 std::optional<QueryValue::Time> time_operand(const QueryValue::Variant& value, bool is_duration) {

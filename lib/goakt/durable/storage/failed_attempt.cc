@@ -1,6 +1,7 @@
 #include "goakt/durable/storage/failed_attempt.h"
 
 #include "goakt/base/formats/safe_text.h"
+#include "goakt/base/formats/utf8.h"
 #include "goakt/base/text.h"
 #include "goakt/durable/storage/delivery_failed.h"
 #include "goakt/durable/storage/message_body.h"
@@ -41,13 +42,7 @@ std::string stored_error(std::string_view message) {
 }
 
 std::string short_utf8(std::string_view text, std::size_t size) {
-  std::string valid;
-  while (!text.empty() && valid.size() < size) {
-    const std::size_t length = utf8_length(text);
-    valid += length == 0 ? std::string_view("?") : text.substr(0, length);
-    text.remove_prefix(length == 0 ? 1 : length);
-  }
-  return valid;
+  return repaired_utf8(text, size);
 }
 
 std::vector<Effect> effects_of_failure(std::string_view id, const DueMessage& message,

@@ -4,6 +4,7 @@
 #include "goakt/actor/message/deterministic_bytes.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/formats/msgpack.h"
+#include "goakt/base/formats/utf8.h"
 #include "goakt/base/handler_error.h"
 #include "goakt/base/hash.h"
 #include "goakt/base/problem/problem.h"
@@ -124,10 +125,8 @@ Result<Message> read_result(msgpack::Reader& reader) {
 
 // A database refuses other texts, which would fail the transactions of other grains as well.
 Status check_caller_id(std::string_view id) {
-  std::string_view rest = id;
-  while (!rest.empty() && rest.front() != '\0' && utf8_length(rest) != 0)
-    rest.remove_prefix(utf8_length(rest));
-  if (rest.empty() && id.size() <= kMaxCallerId) return {};
+  if (id.size() <= kMaxCallerId && id.find('\0') == std::string_view::npos && is_valid_utf8(id))
+    return {};
   return fail(
       ErrorCode::invalid_argument,
       "the caller of a message with a key must have a name of at most 1,000 bytes of UTF-8");

@@ -1,9 +1,11 @@
 #include "goakt/net/nats/nats_client.h"
 
 #include "goakt/base/async/completion.h"
+#include "goakt/base/formats/server_url.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
+#include "goakt/base/text.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
 #include "goakt/net/abandonable_pool.h"
@@ -29,13 +31,16 @@ constexpr int kMaxPendingMessages = 10'000;
 constexpr int kMaxPendingBytes = 16 * 1024 * 1024;
 
 std::optional<HostPort> address_of(std::string_view server) {
-  const auto scheme_end = server.find("://");
-  return parse_host_port(scheme_end == server.npos ? server : server.substr(scheme_end + 3));
+  const Result<ServerUrl> url = ServerUrl::parse(server, "nats");
+  if (!url || (url->scheme != "nats" && url->scheme != "tls") || url->port == 0 ||
+      !url->path.empty() || !url->query.empty())
+    return std::nullopt;
+  return HostPort{url->host, url->port};
 }
 
 bool has_tls_scheme(const Options& options) {
   return std::any_of(options.servers.begin(), options.servers.end(),
-                     [](const auto& text) { return text.starts_with("tls://"); });
+                     [](const auto& text) { return lower_case(text).starts_with("tls://"); });
 }
 
 // Does not repeat the address, which may contain a password by mistake.
@@ -43,14 +48,11 @@ Status check_server(const std::string& server) {
   if (server.find('@') != std::string::npos)
     return fail(ErrorCode::invalid_argument,
                 "the address of a NATS server must not contain credentials");
-  const auto scheme_end = server.find("://");
-  const std::string scheme =
-      scheme_end == std::string::npos ? "nats" : server.substr(0, scheme_end);
-  if ((scheme != "nats" && scheme != "tls") || !address_of(server))
-    return fail(ErrorCode::invalid_argument, "\"" + server +
-                                                 "\" is not the address of a NATS server, such as "
-                                                 "nats://10.0.0.1:4222");
-  return {};
+  if (address_of(server)) return {};
+  return unexpected(
+      Error(ErrorCode::invalid_argument,
+            "\"" + server + "\" is not the address of a NATS server, such as nats://10.0.0.1:4222")
+          .with_hint(ipv6_advice(server).value_or("")));
 }
 
 // Instead of the library's handler, which prints to stderr. See check_permissions().

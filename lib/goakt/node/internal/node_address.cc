@@ -1,5 +1,6 @@
 #include "goakt/node/internal/node_address.h"
 
+#include "goakt/base/formats/server_url.h"
 #include "goakt/base/host_port.h"
 #include "goakt/config/auto_values.h"
 #include "goakt/config/etcd.h"
@@ -7,7 +8,6 @@
 #include "goakt/config/topology.h"
 #include "goakt/config/values.h"
 #include "goakt/durable/storage/postgres/hosts.h"
-#include "goakt/net/http/client/address.h"
 #include "goakt/net/local_address.h"
 
 #include <utility>
@@ -24,10 +24,8 @@ std::vector<std::string> servers_of(const config::Settings& settings, const std:
   if (service == "consul") return config::parse_list(settings.get(config::kDiscoveryConsulAddress));
   if (service == "kubernetes") return {settings.get(config::kDiscoveryKubernetesApiServer)};
   if (service == "dns") return {settings.get(config::kDiscoveryDnsServer)};
-  if (service != "nats") return {};
-  std::vector<std::string> urls = settings.get(config::kNatsServers);
-  for (std::string& url : urls) url = "http://" + url.substr(url.rfind('/') + 1);
-  return urls;
+  if (service == "nats") return settings.get(config::kNatsServers);
+  return {};
 }
 
 std::vector<net::RouteTarget> route_targets(const config::Settings& settings) {
@@ -40,7 +38,7 @@ std::vector<net::RouteTarget> route_targets(const config::Settings& settings) {
   if (!topology.is_cluster) return targets;
   const auto add_servers = [&](const std::vector<std::string>& urls) {
     for (const std::string& url : urls)
-      if (const auto server = http::Address::parse(url, "http"); server && !server->is_unix())
+      if (const auto server = ServerUrl::parse(url, "http"))
         targets.push_back({Role::service, server->host});
   };
   for (const std::string& provider : settings.get(config::kDiscoveryProviders)) {

@@ -1,7 +1,7 @@
 #include "goakt/remote/wire/remote_error.h"
 
+#include "goakt/base/formats/utf8.h"
 #include "goakt/remote/wire/frame.h"
-#include "goakt/remote/wire/protobuf_compat.h"
 
 #include <algorithm>
 #include <array>
@@ -93,15 +93,6 @@ Error from_text(const std::string& text) {
   return *std::move(error);
 }
 
-// Replaces the non-ASCII bytes of a text that is not valid UTF-8. Texts may quote what a peer has
-// sent, and a peer closes the connection if it receives invalid UTF-8.
-std::string as_utf8(std::string text) {
-  if (protobuf_compat::is_utf8(text)) return text;
-  std::replace_if(
-      text.begin(), text.end(), [](char c) { return static_cast<unsigned char>(c) >= 0x80; }, '?');
-  return text;
-}
-
 Error with_peer_text(ErrorCode code, const RemoteError& error) {
   return Error(code).with_hint("the peer reported: " + error.message);
 }
@@ -183,7 +174,8 @@ Error from_remote(const RemoteError& error) {
 Status append_error(Buffer& out, const RemoteError& error) {
   internalpb::Error message;
   message.set_code(static_cast<internalpb::Code>(error.code));
-  message.set_message(as_utf8(error.message));
+  // The text may quote what a peer has sent, and invalid UTF-8 makes a peer close the connection.
+  message.set_message(repaired_utf8(error.message));
   for (const ErrorLink& link : error.chain) {
     internalpb::ErrorLink& added = *message.add_chain();
     added.set_code(std::string(error_name(link.code)));

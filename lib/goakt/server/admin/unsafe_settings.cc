@@ -1,5 +1,6 @@
 #include "goakt/server/admin/unsafe_settings.h"
 
+#include "goakt/base/formats/server_url.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
 #include "goakt/config/etcd.h"
@@ -7,7 +8,6 @@
 #include "goakt/config/role_rules.h"
 #include "goakt/config/tls_directory.h"
 #include "goakt/config/topology.h"
-#include "goakt/net/http/client/address.h"
 #include "goakt/net/tls.h"
 #include "goakt/server/common/auth/role_rule.h"
 
@@ -152,11 +152,9 @@ class UnsafeSettings {
     } else if (name == "nats") {
       for (const auto key : {kNatsPassword, kNatsToken, kNatsCredentials, kNatsTlsCa, kNatsTlsCert})
         if (is_set(key)) return;
-      std::vector<std::string> urls = settings_.get(kNatsServers);
-      for (std::string& url : urls) {
+      const std::vector<std::string> urls = settings_.get(kNatsServers);
+      for (const std::string& url : urls)
         if (url.starts_with("tls://")) return;  // The client then uses TLS with all servers.
-        url = "http://" + url.substr(url.rfind('/') + 1);
-      }
       check_urls(kNatsServers, urls, harm);
     } else if (name == "consul" && !is_set(kDiscoveryConsulToken)) {
       std::vector<std::string> urls;
@@ -173,9 +171,9 @@ class UnsafeSettings {
   // The URLs are those of a server for which the node has no credentials.
   void check_urls(config::KeyRef key, const std::vector<std::string>& urls, const char* harm) {
     const auto is_open = [this](const std::string& url) {
-      const auto address = http::Address::parse(url, "http");
+      const auto address = ServerUrl::parse(url, "http");
       // Local users control a node without TLS anyway.
-      return address && !address->tls && !address->is_unix() &&
+      return address && (address->scheme == "http" || address->scheme == "nats") &&
              (is_set(config::kTlsCert) || !is_loopback(address->host));
     };
     const bool is_reported = !found_.empty() && found_.back().key == key;

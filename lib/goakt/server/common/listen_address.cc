@@ -50,8 +50,10 @@ Result<net::Endpoint> parse_listen_address(const std::string& text) {
   if (at)
     if (auto endpoint = net::Endpoint::parse(is_localhost ? "127.0.0.1" : at->host, at->port))
       return endpoint;
+  const auto advice = ipv6_advice(text);
   return fail(ErrorCode::invalid_argument,
-              "\"" + text + "\" is not an IP address with a port, such as 127.0.0.1:4258");
+              "\"" + text + "\" is not an IP address with a port, such as 127.0.0.1:4258" +
+                  (advice ? "; " + *advice : ""));
 }
 
 std::string default_socket_path() {

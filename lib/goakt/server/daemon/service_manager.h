@@ -6,14 +6,11 @@
 
 namespace goakt::daemon {
 
-// Notifies the service manager of state changes, with the protocol of systemd's sd_notify(3):
-// datagrams to $NOTIFY_SOCKET. Does nothing if that is not set. Thread-safe.
+// Notifies the service manager of state changes, with systemd's sd_notify(3). Does nothing if
+// $NOTIFY_SOCKET is not set. Thread-safe.
 class ServiceManager {
  public:
   ServiceManager();
-  ~ServiceManager();
-  ServiceManager(const ServiceManager&) = delete;
-  ServiceManager& operator=(const ServiceManager&) = delete;
 
   // Extends the service manager's timeout for the start to `more_time` from now.
   void starting(const std::string& status, std::chrono::milliseconds more_time) const;
@@ -29,10 +26,6 @@ class ServiceManager {
   std::optional<std::chrono::milliseconds> watchdog_interval() const { return watchdog_; }
 
  private:
-  void send(const std::string& text) const;
-
-  int socket_ = -1;
-  std::string address_;
   std::optional<std::chrono::milliseconds> watchdog_;
 };
 

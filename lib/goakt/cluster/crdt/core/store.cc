@@ -1,5 +1,6 @@
 #include "goakt/cluster/crdt/core/store.h"
 
+#include "goakt/base/formats/utf8.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/text.h"
 
@@ -47,9 +48,7 @@ Status check_value_size(std::string_view id, std::size_t bytes, std::size_t limi
 }  // namespace
 
 Status check_key(std::string_view id) {
-  std::string_view rest = id;
-  while (!rest.empty() && utf8_length(rest) != 0) rest.remove_prefix(utf8_length(rest));
-  if (!id.empty() && id.size() <= kMaxKeyLength && rest.empty()) return {};
+  if (!id.empty() && id.size() <= kMaxKeyLength && is_valid_utf8(id)) return {};
   return fail(
       ErrorCode::invalid_argument,
       fmt::format("a key of replicated data must be 1 to {} bytes of UTF-8", kMaxKeyLength));

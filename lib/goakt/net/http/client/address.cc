@@ -1,7 +1,7 @@
 #include "goakt/net/http/client/address.h"
 
+#include "goakt/base/formats/server_url.h"
 #include "goakt/base/host_port.h"
-#include "goakt/base/text.h"
 
 #include <algorithm>
 #include <utility>
@@ -25,20 +25,15 @@ std::uint16_t default_port(bool tls) {
   return tls ? 443 : 80;
 }
 
-bool is_plain_host(std::string_view host) {
-  const bool has_colon = host.find(':') != std::string_view::npos;
-  const std::string_view marks = has_colon ? "-._:%" : "-._";
-  return std::ranges::all_of(host, [&](char c) {
-    return is_letter_or_digit(c) || marks.find(c) != std::string_view::npos;
-  });
-}
-
 }  // namespace
 
 Result<Address> Address::parse(std::string_view url) {
+  return parse(url, "");
+}
+
+Result<Address> Address::parse(std::string_view url, std::string_view default_scheme) {
+  // What follows this prefix is the name of a file, which is not percent-encoded.
   constexpr std::string_view kUnix = "unix://";
-  constexpr std::string_view kHttp = "http://";
-  constexpr std::string_view kHttps = "https://";
   Address address;
   if (url.starts_with(kUnix)) {
     address.unix_path = url.substr(kUnix.size());
@@ -46,31 +41,15 @@ Result<Address> Address::parse(std::string_view url) {
       return invalid_url(url, "the socket path must be absolute");
     return address;
   }
-  address.tls = url.starts_with(kHttps);
-  if (!address.tls && !url.starts_with(kHttp)) return invalid_url(url, "unknown scheme");
-  std::string_view rest = url.substr(address.tls ? kHttps.size() : kHttp.size());
-  if (std::ranges::any_of(rest, [](char c) { return c <= ' ' || c > '~' || c == '#'; }))
-    return invalid_url(url, "spaces, # and characters outside ASCII must be percent-encoded");
-  if (const std::size_t mark = rest.find('?'); mark != std::string_view::npos) {
-    address.query = rest.substr(mark + 1);
-    rest = rest.substr(0, mark);
-  }
-  std::string authority(rest.substr(0, rest.find('/')));
-  if (rest.size() > authority.size() + 1) address.path = rest.substr(authority.size());
-  if (authority.ends_with(']') || authority.find(':') == std::string::npos)
-    authority.append(":").append(std::to_string(default_port(address.tls)));
-  auto at = parse_host_port(authority);
-  if (!at || at->port == 0) return invalid_url(url, "it needs a host and a port from 1 to 65535");
-  if (!is_plain_host(at->host)) return invalid_url(url, "invalid host");
-  address.host = std::move(at->host);
-  address.port = at->port;
+  Result<ServerUrl> server = ServerUrl::parse(url, default_scheme);
+  if (!server) return invalid_url(url, server.error().message());
+  address.tls = server->scheme == "https";
+  if (!address.tls && server->scheme != "http") return invalid_url(url, "unknown scheme");
+  address.host = std::move(server->host);
+  address.port = server->port != 0 ? server->port : default_port(address.tls);
+  if (server->path != "/") address.path = std::move(server->path);
+  address.query = std::move(server->query);
   return address;
-}
-
-Result<Address> Address::parse(std::string_view url, std::string_view default_scheme) {
-  if (url.find("://") != std::string_view::npos) return parse(url);
-  if (!parse_host_port(url)) return invalid_url(url, "it needs a scheme or a port");
-  return parse(std::string(default_scheme).append("://").append(url));
 }
 
 std::string Address::authority() const {

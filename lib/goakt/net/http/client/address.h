@@ -11,10 +11,6 @@ namespace goakt::http {
 
 // The parsed URL of an HTTP server, as given in a setting or a command-line flag. It names either a
 // Unix socket, or a host and port with an optional path and query.
-//
-// This struct has its own parser instead of using libcurl's, because goaktctl needs it and does not
-// load libcurl. The parser refuses URLs with a user name or a fragment, because different parsers
-// could interpret such URLs differently.
 struct GOAKT_INTERNAL_API Address {
   // Path of the Unix socket. Empty for TCP.
   std::string unix_path;

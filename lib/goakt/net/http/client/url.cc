@@ -49,8 +49,8 @@ bool is_unambiguous_host(const std::string& host) {
   const auto is_plain = [](char c) {
     return is_letter_or_digit(c) || c == '.' || c == '-' || c == '_';
   };
+  if (parse_ip_address(host)) return true;
   in_addr ignored{};
-  if (::inet_pton(AF_INET, host.c_str(), &ignored) == 1) return true;
   const std::string bare = host.substr(0, host.find_last_not_of('.') + 1);
   return !bare.empty() && std::ranges::all_of(bare, is_plain) &&
          ::inet_aton(bare.c_str(), &ignored) == 0;

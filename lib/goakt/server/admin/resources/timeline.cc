@@ -1,5 +1,6 @@
 #include "goakt/server/admin/resources/timeline.h"
 
+#include "goakt/base/formats/utf8.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/feed.h"
@@ -55,14 +56,14 @@ std::string excerpt_of(std::string_view text) {
   constexpr std::size_t kMaxBytes = 200;
   std::string line;
   for (const char c : text) {
-    const bool continues_character = (static_cast<unsigned char>(c) & 0xC0) == 0x80;
-    if (line.size() >= kMaxBytes && !continues_character) return line + "...";
+    if (line.size() > 2 * kMaxBytes) break;
     if (c != ' ' && c != '\n' && c != '\r' && c != '\t')
       line += c;
     else if (!line.empty() && line.back() != ' ')
       line += ' ';
   }
-  return line;
+  const std::string excerpt = repaired_utf8(line, kMaxBytes);
+  return excerpt.size() < line.size() ? excerpt + "..." : excerpt;
 }
 
 std::string failure_subject(const Json& failure) {

@@ -1,5 +1,6 @@
 #include "goakt/server/common/auth/cors.h"
 
+#include "goakt/base/formats/server_url.h"
 #include "goakt/base/text.h"
 #include "goakt/server/common/problem_response.h"
 #include "goakt/server/common/router.h"
@@ -10,10 +11,8 @@ namespace goakt::server {
 
 bool is_origin_pattern(std::string_view text) {
   if (text == "*") return true;
-  const std::size_t colon = text.find("://");
-  if (colon == 0 || colon == std::string_view::npos) return false;
-  const std::string_view host = text.substr(colon + 3);
-  return !host.empty() && host.find_first_of("/*?#@ ") == std::string_view::npos;
+  const Result<ServerUrl> url = ServerUrl::parse(text);
+  return url && url->path.empty() && text.find('?') == std::string_view::npos;
 }
 
 bool allows_origin(const std::vector<std::string>& patterns, std::string_view origin) {

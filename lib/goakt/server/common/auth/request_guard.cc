@@ -1,20 +1,21 @@
 #include "goakt/server/common/auth/request_guard.h"
 
+#include "goakt/base/host_port.h"
+
 #include <algorithm>
 
 namespace goakt::server {
 
 namespace {
 
-// Removes the port from "host:port".
 std::string_view without_port(std::string_view host) {
-  if (host.starts_with('[')) return host.substr(0, host.find(']') + 1);
-  return host.substr(0, host.rfind(':'));
+  if (const auto both = split_host_port(host)) return both->host;
+  const bool has_brackets = host.starts_with('[') && host.ends_with(']');
+  return has_brackets ? host.substr(1, host.size() - 2) : host;
 }
 
 bool is_literal(std::string_view host) {
-  return host == "localhost" || (host.starts_with('[') && host.ends_with(']')) ||
-         (!host.empty() && host.find_first_not_of("0123456789.") == std::string_view::npos);
+  return host == "localhost" || parse_ip_address(host) || is_ipv6(host.substr(0, host.find('%')));
 }
 
 bool is_json(std::string_view type) {
