@@ -5,7 +5,7 @@ else()
   set(main replay.cc)
 endif()
 goakt_test_program(NAME test_fuzz OWN_MAIN SOURCES *_fuzz.cc amplify.cc budget.cc ports.cc round_trip.cc ${main}
-                   LINK adapters server testkit fmt::fmt OpenSSL::SSL)
+                   LINK ctl adapters server testkit fmt::fmt OpenSSL::SSL)
 
 file(GLOB drivers CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *_fuzz.cc)
 list(TRANSFORM drivers REPLACE "_fuzz[.]cc$" "")

@@ -1,10 +1,12 @@
 #include "requests/yaml_document.h"
 
 #include "goakt/base/formats/json_pointer.h"
+#include "requests/yaml_parser.h"
 
+#include <optional>
+#include <span>
 #include <utility>
 #include <vector>
-#include <yaml.h>
 
 namespace goaktctl {
 
@@ -12,50 +14,52 @@ namespace {
 
 using goakt::Json;
 
-constexpr int kDeepestYaml = 32;
+// Both limits count the copies that anchors and aliases make. The bytes are those of all texts and
+// of the path to each value.
+constexpr std::size_t kMaxYamlValues = 500'000;
+constexpr std::size_t kMaxYamlBytes = std::size_t{64} * 1024 * 1024;
 
-// Parses YAML text with libyaml and builds a YamlDocument from the parser's events.
+std::string yaml_name(const yaml_char_t* name) {
+  return name != nullptr ? reinterpret_cast<const char*>(name) : "";
+}
+
+// Builds a YamlDocument from the events of libyaml.
 class YamlReader {
  public:
-  explicit YamlReader(std::string_view text) : text_(text) {
-    yaml_parser_initialize(&parser_);
-    yaml_parser_set_input_string(&parser_, reinterpret_cast<const unsigned char*>(text_.data()),
-                                 text_.size());
-  }
-
-  ~YamlReader() {
-    yaml_event_delete(&event_);
-    yaml_parser_delete(&parser_);
-  }
-
-  YamlReader(const YamlReader&) = delete;
-  YamlReader& operator=(const YamlReader&) = delete;
+  explicit YamlReader(std::string_view text) : parser_(respelled_for_libyaml(text)) {}
 
   goakt::Result<YamlDocument> read() {
+    bool has_document = false;
     GOAKT_CHECK(advance());  // to the start of the stream
-    GOAKT_CHECK(advance());
-    if (event_.type != YAML_DOCUMENT_START_EVENT) return refuse("the file is empty");
-    GOAKT_CHECK(advance());
-    GOAKT_TRY(document_.value, read_value("", 0));
-    GOAKT_CHECK(advance());  // to the end of the document
-    GOAKT_CHECK(advance());
-    if (event_.type != YAML_STREAM_END_EVENT) return refuse("the file has a second document");
+    for (;;) {
+      GOAKT_CHECK(advance());
+      if (event().type == YAML_STREAM_END_EVENT) break;
+      const std::size_t start = parser_.line();
+      GOAKT_CHECK(advance());
+      // Templates leave documents that are empty or have only comments.
+      if (!is_plain("")) {
+        if (std::exchange(has_document, true))
+          return refuse("the file has a second document", start);
+        GOAKT_TRY(document_.value, read_value("", 0));
+      }
+      GOAKT_CHECK(advance());  // to the end of the document
+    }
+    if (!has_document) return refuse("the file is empty", 1);
     return std::move(document_);
   }
 
  private:
+  const yaml_event_t& event() const { return parser_.event(); }
+
   goakt::Status advance() {
-    yaml_event_delete(&event_);
-    const bool is_valid = yaml_parser_parse(&parser_, &event_) != 0;
-    line_ = (is_valid ? event_.start_mark : parser_.problem_mark).line + 1;
-    if (!is_valid) return refuse(parser_.problem != nullptr ? parser_.problem : "invalid YAML");
-    switch (event_.type) {
+    if (!parser_.advance()) return refuse(parser_.problem());
+    switch (event().type) {
       case YAML_SCALAR_EVENT:
-        return check_tag(event_.data.scalar.tag, YAML_STR_TAG);
+        return check_tag(event().data.scalar.tag, YAML_STR_TAG);
       case YAML_SEQUENCE_START_EVENT:
-        return check_tag(event_.data.sequence_start.tag, YAML_SEQ_TAG);
+        return check_tag(event().data.sequence_start.tag, YAML_SEQ_TAG);
       case YAML_MAPPING_START_EVENT:
-        return check_tag(event_.data.mapping_start.tag, YAML_MAP_TAG);
+        return check_tag(event().data.mapping_start.tag, YAML_MAP_TAG);
       default:
         return {};
     }
@@ -63,26 +67,67 @@ class YamlReader {
 
   // Without its tag, a value such as `!env ROLE` would mean something else.
   goakt::Status check_tag(const yaml_char_t* tag, std::string_view standard) const {
-    if (tag == nullptr || reinterpret_cast<const char*>(tag) == standard) return {};
+    if (tag == nullptr || yaml_name(tag) == standard) return {};
     return refuse("tags are not supported");
+  }
+
+  goakt::Status count_value(std::size_t bytes, int depth) {
+    if (depth > kDeepestYaml) return refuse("the document is nested more than 32 levels deep");
+    bytes_ += bytes;
+    if (++values_ <= kMaxYamlValues && bytes_ <= kMaxYamlBytes) return {};
+    return refuse("the document has more than 500,000 values or 64 MiB, with its aliases expanded");
+  }
+
+  goakt::Status count_copy(const Json& value, int depth) {
+    GOAKT_CHECK(count_value(value.is_string() ? value.text().size() : 0, depth));
+    for (const Json& item : value.items()) GOAKT_CHECK(count_copy(item, depth + 1));
+    for (const Json::Member& member : value.members()) {
+      bytes_ += member.key.size();
+      GOAKT_CHECK(count_copy(member.value, depth + 1));
+    }
+    return {};
   }
 
   // Each of these begins at the first event of its value, and ends at the last.
   goakt::Result<Json> read_value(const std::string& pointer, int depth) {
-    if (depth > kDeepestYaml) return refuse("the document is nested too deeply");
-    if (event_.type == YAML_SCALAR_EVENT) return scalar();
-    if (event_.type == YAML_SEQUENCE_START_EVENT) return read_sequence(pointer, depth);
-    if (event_.type == YAML_MAPPING_START_EVENT) return read_mapping(pointer, depth);
-    return refuse("aliases are not supported");
+    GOAKT_CHECK(count_value(pointer.size(), depth));
+    std::string anchor;
+    Json value;
+    if (event().type == YAML_SCALAR_EVENT) {
+      anchor = yaml_name(event().data.scalar.anchor);
+      value = scalar();
+    } else if (event().type == YAML_SEQUENCE_START_EVENT) {
+      anchor = yaml_name(event().data.sequence_start.anchor);
+      GOAKT_TRY(value, read_sequence(pointer, depth));
+    } else if (event().type == YAML_MAPPING_START_EVENT) {
+      anchor = yaml_name(event().data.mapping_start.anchor);
+      GOAKT_TRY(value, read_mapping(pointer, depth));
+    } else {
+      return read_alias(depth);
+    }
+    if (!anchor.empty()) {
+      GOAKT_CHECK(count_copy(value, depth));
+      anchors_[anchor] = value;
+    }
+    return value;
+  }
+
+  goakt::Result<Json> read_alias(int depth) {
+    const std::string name = yaml_name(event().data.alias.anchor);
+    const auto found = anchors_.find(name);
+    if (found == anchors_.end())
+      return refuse("no complete value before it has the anchor &" + name);
+    GOAKT_CHECK(count_copy(found->second, depth));
+    return found->second;
   }
 
   goakt::Result<Json> read_sequence(const std::string& pointer, int depth) {
     Json items = Json::array();
     for (;;) {
       GOAKT_CHECK(advance());
-      if (event_.type == YAML_SEQUENCE_END_EVENT) return items;
+      if (event().type == YAML_SEQUENCE_END_EVENT) return items;
       const std::string at = goakt::json_pointer(pointer, std::to_string(items.items().size()));
-      document_.lines[at] = line_;
+      document_.lines[at] = parser_.line();
       GOAKT_TRY(Json item, read_value(at, depth + 1));
       items.push_back(std::move(item));
     }
@@ -90,42 +135,73 @@ class YamlReader {
 
   goakt::Result<Json> read_mapping(const std::string& pointer, int depth) {
     std::vector<Json::Member> members;
+    std::optional<Json> merged;
     for (;;) {
       GOAKT_CHECK(advance());
-      if (event_.type == YAML_MAPPING_END_EVENT) return Json::object(std::move(members));
-      if (event_.type != YAML_SCALAR_EVENT) return refuse("a key must be a string");
-      const std::string key = text();
+      if (event().type == YAML_MAPPING_END_EVENT) break;
+      if (event().type != YAML_SCALAR_EVENT) return refuse("a key must be a string");
+      const bool is_merge = is_plain("<<");
+      const std::string key(text());
       const std::string at = goakt::json_pointer(pointer, key);
-      if (!document_.lines.emplace(at, line_).second) return refuse(key + " occurs twice");
+      if (!document_.lines.emplace(at, parser_.line()).second) return refuse(key + " occurs twice");
       GOAKT_CHECK(advance());
       GOAKT_TRY(Json value, read_value(at, depth + 1));
-      members.push_back({key, std::move(value)});
+      if (is_merge)
+        merged = std::move(value);
+      else
+        members.push_back({key, std::move(value)});
     }
+    if (merged) GOAKT_CHECK(merge(*merged, pointer, members));
+    return Json::object(std::move(members));
   }
 
-  std::string text() const {
-    return {reinterpret_cast<const char*>(event_.data.scalar.value), event_.data.scalar.length};
+  // Adds the members that a mapping lacks from the value of its key `<<`.
+  goakt::Status merge(Json& value, const std::string& pointer, std::vector<Json::Member>& members) {
+    const std::size_t line = document_.line_of(goakt::json_pointer(pointer, "<<"));
+    for (Json& source : value.is_array() ? value.items() : std::span<Json>(&value, 1)) {
+      if (!source.is_object()) return refuse("<< needs a mapping or a list of mappings", line);
+      for (Json::Member& member : source.members()) {
+        const std::string at = goakt::json_pointer(pointer, member.key);
+        GOAKT_CHECK(count_value(at.size(), 0));
+        if (document_.lines.emplace(at, line).second) members.push_back(std::move(member));
+      }
+    }
+    return {};
+  }
+
+  std::string_view text() const {
+    return {reinterpret_cast<const char*>(event().data.scalar.value), event().data.scalar.length};
+  }
+
+  bool is_plain(std::string_view word) const {
+    return event().type == YAML_SCALAR_EVENT && event().data.scalar.plain_implicit != 0 &&
+           text() == word;
   }
 
   // As in YAML 1.2, words such as `no` are strings.
-  Json scalar() const {
-    const std::string word = text();
-    if (event_.data.scalar.plain_implicit == 0) return word;
+  Json scalar() {
+    const std::string word(text());
+    bytes_ += word.size();
+    if (event().data.scalar.plain_implicit == 0) return word;
     if (word.empty() || word == "~" || word == "Null" || word == "NULL") return {};
     if (word == "True" || word == "TRUE") return true;
     if (word == "False" || word == "FALSE") return false;
     return Json::parse(word).value_or(Json(word));
   }
 
-  tl::unexpected<goakt::Error> refuse(const std::string& why) const {
-    return goakt::fail(goakt::ErrorCode::invalid_argument, std::to_string(line_) + ": " + why);
+  static tl::unexpected<goakt::Error> refuse(const std::string& why, std::size_t line) {
+    return goakt::fail(goakt::ErrorCode::invalid_argument, std::to_string(line) + ": " + why);
   }
 
-  const std::string text_;
-  yaml_parser_t parser_{};
-  yaml_event_t event_{};
-  std::size_t line_ = 1;
+  tl::unexpected<goakt::Error> refuse(const std::string& why) const {
+    return refuse(why, parser_.line());
+  }
+
+  YamlParser parser_;
   YamlDocument document_;
+  std::map<std::string, Json> anchors_;
+  std::size_t values_ = 0;
+  std::size_t bytes_ = 0;
 };
 
 }  // namespace

@@ -17,8 +17,9 @@ struct YamlDocument {
   // By JSON pointer, from 1.
   std::map<std::string, std::size_t> lines;
 
-  // Refuses aliases, tags that change a value, duplicate keys and a second document. Error:
-  // invalid_argument, whose message begins with "LINE: ".
+  // Expands aliases and `<<`, and skips empty documents. Refuses tags that change a value,
+  // duplicate keys and a second document. Error: invalid_argument, whose message begins with "LINE:
+  // ".
   [[nodiscard]] static goakt::Result<YamlDocument> parse(std::string_view text);
 
   // Returns the line of the value or, if it is missing, that of the nearest value around it.

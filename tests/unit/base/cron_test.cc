@@ -141,8 +141,9 @@ TEST_CASE("an expression of AWS, whose year is last, is refused with a remedy th
   }
   CHECK(parsed("0 ? * ? *").text() == "0 0 * * * *");
   // What is stored keeps its meaning.
-  CHECK(write_time(next(parse_stored_cron("0 12 * * ? *").value(), monday)) ==
-        "2024-01-01T00:12:00");
+  const auto stored = parse_stored_cron("0 12 * * ? *");
+  REQUIRE(stored.has_value());
+  CHECK(write_time(next(*stored, monday)) == "2024-01-01T00:12:00");
 }
 
 TEST_CASE("the aliases of Unix, and steps of a whole hour or day, are accepted") {

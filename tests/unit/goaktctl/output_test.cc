@@ -61,7 +61,14 @@ TEST_CASE("a name is cut in its middle, between characters") {
   CHECK(display_width(cut_middle("日本語日本語", 6)) <= 6);
   CHECK(cut_middle("abc", 1) == "…");
   CHECK(cut_middle("abc", 0).empty());
-  CHECK(cut_middle("\xe6\x97", 1) == "\xe6\x97");  // ends inside a character: no crash
+  CHECK(cut_middle("\xe6\x97", 2) == "\xe6\x97");  // ends inside a character, and is shown as ??
+}
+
+TEST_CASE("a text has the width that Unicode gives its characters") {
+  CHECK(display_width("✅🚀𠮷") == 6);
+  CHECK(display_width("น้ำ") == 2);
+  CHECK(display_width("e\xCC\x81") == 1);
+  CHECK(display_width("\xF0xyz") == 4);
 }
 
 TEST_CASE("control characters are not printed") {
@@ -93,14 +100,14 @@ TEST_CASE("YAML keeps every string a string") {
         "count: 1\n"
         "empty: {}\n"
         "list:\n"
-        "  - \"1\"\n"
-        "  - a: null\n"
-        "    b:\n"
-        "      - \"x\\ny\"\n"
-        "  - []\n"
+        "- \"1\"\n"
+        "- a: null\n"
+        "  b:\n"
+        "  - \"x\\ny\"\n"
+        "- []\n"
         "\"y\": true\n");
   CHECK(to_yaml(Json(3)) == "3\n");
-  CHECK(to_yaml(Json("\x7f \xc2\x85 \xc2\xa9")) == "\"\\u007f \\u0085 \xc2\xa9\"\n");
+  CHECK(to_yaml(Json("\x7f \xc2\x85 \xc2\xa9")) == "\"\\x7F \\N \xc2\xa9\"\n");
 }
 
 TEST_CASE("JSON has no character that controls a terminal") {
