@@ -4,6 +4,7 @@
 #include "exit_codes.h"
 #include "flag_rules.h"
 #include "goakt/base/formats/percent_encoding.h"
+#include "goakt/base/formats/read_file.h"
 #include "goakt/base/grain_id.h"
 #include "node_flag.h"
 #include "output/text.h"
@@ -19,6 +20,7 @@
 #include <map>
 #include <memory>
 #include <set>
+#include <sstream>
 
 namespace goaktctl {
 
@@ -169,7 +171,7 @@ class CandidateFetcher {
   fs::path cache_file(const std::string& target) const {
     const char* base = std::getenv("XDG_CACHE_HOME");
     const fs::path folder =
-        (base && *base ? fs::path(base) : fs::path(expand_home("~/.cache"))) / "goaktctl";
+        (base && *base ? fs::path(base) : fs::path(goakt::resolve_path("~/.cache"))) / "goaktctl";
     std::string key = session_.context_name() + "\n" + session_.datacenter() + "\n" + target;
     for (const std::string& url : session_.settings().at("endpoints").values) key += "\n" + url;
     return folder / ("names-" + std::to_string(std::hash<std::string>{}(key)));
@@ -179,7 +181,7 @@ class CandidateFetcher {
     std::error_code failed;
     const auto written = fs::last_write_time(file, failed);
     if (failed || fs::file_time_type::clock::now() - written > kCacheTime) return std::nullopt;
-    std::ifstream in(file);
+    std::istringstream in(goakt::read_text_file(file).value_or(""));
     std::vector<Candidate> list;
     for (std::string line; std::getline(in, line);) {
       const auto tab = line.find('\t');

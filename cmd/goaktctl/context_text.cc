@@ -1,7 +1,6 @@
 #include "context_text.h"
 
-#include "goakt/base/formats/json.h"
-#include "goakt/base/text.h"
+#include "goakt/config/toml_text.h"
 
 #include <toml++/toml.h>
 
@@ -9,23 +8,12 @@
 
 namespace goaktctl {
 
-using goakt::Json;
+using goakt::config::toml_key;
+using goakt::config::toml_string;
 
 namespace {
 
 using Values = std::map<std::string, std::vector<std::string>>;
-
-// JSON strings are also TOML strings.
-std::string toml_string(const std::string& text) {
-  return Json(text).dump();
-}
-
-std::string toml_key(const std::string& name) {
-  const bool is_bare = std::all_of(name.begin(), name.end(), [](char c) {
-    return goakt::is_letter_or_digit(c) || c == '-' || c == '_';
-  });
-  return is_bare ? name : toml_string(name);
-}
 
 std::string toml_value(const std::string& key, const std::vector<std::string>& values) {
   if (key != "endpoints") return toml_string(values.empty() ? "" : values.back());
@@ -186,6 +174,16 @@ bool have_same_content(const ContextFile& a, const ContextFile& b) {
 }  // namespace
 
 std::string edit_contexts(std::string text, const ContextFile& wanted) {
+  // In valid TOML, a carriage return is always part of a line end.
+  if (text.find("\r\n") != std::string::npos) {
+    std::erase(text, '\r');
+    std::string out;
+    for (const char c : edit_contexts(std::move(text), wanted)) {
+      if (c == '\n') out += '\r';
+      out += c;
+    }
+    return out;
+  }
   if (!text.empty() && !text.ends_with('\n')) text += '\n';
   ContextFile before;
   ContextFile after;

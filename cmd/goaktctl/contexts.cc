@@ -1,10 +1,12 @@
 #include "contexts.h"
 
 #include "context_text.h"
+#include "goakt/base/formats/plain_text.h"
+#include "goakt/base/formats/read_file.h"
 #include "goakt/base/replace_file.h"
 #include "goakt/base/text.h"
+#include "goakt/config/toml_text.h"
 #include "output/text.h"
-#include "requests/read_argument.h"
 #include "settings.h"
 
 #include <toml++/toml.h>
@@ -21,11 +23,6 @@ namespace goaktctl {
 namespace {
 
 namespace fs = std::filesystem;
-
-std::string home() {
-  const char* folder = std::getenv("HOME");
-  return folder && *folder ? folder : "/";
-}
 
 std::string place_of(const std::string& path, const toml::source_position& at) {
   return path + ":" + std::to_string(at.line) + ":" + std::to_string(at.column) + ": ";
@@ -74,7 +71,11 @@ Context read_context(const std::string& name, const toml::node& node) {
     std::vector<std::string> values;
     if (const toml::array* list = value.as_array(); list && word == "endpoints") {
       if (list->empty()) refuse_toml("endpoints must not be empty", value.source());
-      for (const toml::node& item : *list) values.push_back(value_text(word, item));
+      for (const toml::node& item : *list)
+        values.emplace_back(goakt::trimmed(value_text(word, item)));
+    } else if (word == "endpoints") {
+      values = goakt::split_list(value_text(word, value));
+      if (values.empty()) refuse_toml("endpoints must not be empty", value.source());
     } else {
       values.push_back(value_text(word, value));
     }
@@ -132,15 +133,12 @@ std::optional<std::string> confirm_mode_error(const std::string& value) {
   return "confirm: " + in_quotes(value) + " must be one of none, yes-no, type-name";
 }
 
-std::string expand_home(const std::string& path) {
-  return path == "~" || path.starts_with("~/") ? home() + path.substr(1) : path;
-}
-
 std::string contexts_path(const std::string& configured) {
-  if (!configured.empty()) return expand_home(configured);
+  if (!configured.empty()) return goakt::resolve_path(configured);
   const char* base = std::getenv("XDG_CONFIG_HOME");
   const std::string own =
-      (base && *base ? std::string(base) : home() + "/.config") + "/goaktctl/config.toml";
+      (base && *base ? std::string(base) : goakt::home_directory() + "/.config") +
+      "/goaktctl/config.toml";
   const std::string system = "/etc/goaktctl/config.toml";
   return ::access(own.c_str(), F_OK) != 0 && ::access(system.c_str(), R_OK) == 0 ? system : own;
 }
@@ -149,6 +147,10 @@ bool parse_contexts(std::string_view text, ContextFile& file, std::string& error
   file.contexts.clear();
   file.current.clear();
   file.previous.clear();
+  if (const auto flat = goakt::config::check_toml_nesting(text, file.path); !flat) {
+    error = flat.error().message();
+    return false;
+  }
   try {
     const toml::table table = toml::parse(text, file.path);
     for (const auto& [key, value] : table) {
@@ -175,14 +177,15 @@ bool parse_contexts(std::string_view text, ContextFile& file, std::string& error
 bool read_contexts(const std::string& path, ContextFile& file, std::string& error) {
   file = {};
   file.path = path;
+  // A user whose home directory is closed to them, as after su, has no contexts.
   if (::access(path.c_str(), F_OK) != 0) return true;
   file.exists = true;
-  const auto text = read_file(path);
+  const auto text = goakt::read_text_file(path);
   if (!text) {
     error = text.error().message();
     return false;
   }
-  file.text = without_byte_order_mark(*text);
+  file.text = *text;
   return parse_contexts(file.text, file, error) && is_private_enough(file, error);
 }
 

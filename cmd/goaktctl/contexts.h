@@ -49,7 +49,4 @@ bool parse_contexts(std::string_view text, ContextFile& file, std::string& error
 // accessible to its owner only. To change a file, hold a goakt::FileLock from reading to writing.
 bool write_contexts(const ContextFile& file, std::string& error);
 
-// Replaces a leading "~" by the home directory.
-std::string expand_home(const std::string& path);
-
 }  // namespace goaktctl

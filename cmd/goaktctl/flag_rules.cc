@@ -1,6 +1,7 @@
 #include "flag_rules.h"
 
 #include "command.h"
+#include "goakt/base/formats/plain_text.h"
 #include "output/text.h"
 #include "requests/query.h"
 #include "session.h"
@@ -58,7 +59,7 @@ Refusal check_value(const Flag& flag) {
     if (lacks_name(flag.completes, text)) return name + " must not be empty after " + text;
     const bool is_list =
         flag.completes == "@node" || std::ranges::count(kCommaSeparatedFlags, name) != 0;
-    if (is_list && has_empty_item(text)) return name + " has an empty item";
+    if (is_list && goakt::has_empty_item(text)) return name + " has an empty item";
   }
   return std::nullopt;
 }
@@ -126,15 +127,11 @@ bool lacks_name(std::string_view source, std::string_view value) {
   return value == noun + "/" || value == noun + "%/";
 }
 
-bool has_empty_item(std::string_view list) {
-  return list.starts_with(',') || list.ends_with(',') || list.find(",,") != std::string_view::npos;
-}
-
 void warn_of_unknown_kinds(const Command& command, Session& session) {
   if (command.uses().makes_changes || session.quiet() || !session.out().is_empty()) return;
   for (const Flag& flag : command.flags) {
     if (flag.names != "--kind" || flag.texts().empty()) continue;
-    for (const std::string& kind : split_commas(flag.texts().front()))
+    for (const std::string& kind : goakt::split_list(flag.texts().front()))
       if (const auto known = session.client().get(item_target("/v1/kinds", kind));
           !known && known.error().code == "kind-not-found")
         session.info("warning: no kind " + in_quotes(kind) + " is registered; see goaktctl kinds");

@@ -21,8 +21,6 @@ bool applies(const SettingRow& row, const Uses& uses);
 // Returns true if the value is only the prefix that `-o name` prints, such as "node/". `source` is
 // as Flag::completes.
 bool lacks_name(std::string_view source, std::string_view value);
-// Returns true for a list such as "a," or "a,,b".
-bool has_empty_item(std::string_view list);
 
 // Explains an empty result whose --kind may be misspelled. That is no error, because children and
 // stored events can have kinds that no node has registered.

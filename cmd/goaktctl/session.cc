@@ -2,6 +2,8 @@
 
 #include "exit_codes.h"
 #include "flag_names.h"
+#include "goakt/base/formats/plain_text.h"
+#include "goakt/base/formats/read_file.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/random.h"
 #include "goakt/base/text.h"
@@ -10,13 +12,13 @@
 #include "output/losses.h"
 #include "output/text.h"
 #include "requests/query.h"
-#include "requests/read_argument.h"
 
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <filesystem>
 #include <iostream>
 #include <sys/ioctl.h>
 #include <unistd.h>
@@ -50,6 +52,14 @@ void complete_from_directory(goakt::http::Tls& tls, const std::string& directory
   if (!tls.ca_file.empty()) return;
   tls.ca_file = directory + "/" + names::kNodeAuthority;
   if (tls.server_name.empty()) tls.server_name = names::kNodeHost;
+}
+
+// A relative path in a context begins at the directory of the contexts file.
+std::string path_setting(const Settings& settings, std::string_view key, const ContextFile& file) {
+  const bool is_of_context = settings.at(key).origin == Origin::context;
+  return goakt::resolve_path(
+      settings.text(key),
+      is_of_context ? std::filesystem::path(file.path).parent_path().string() : std::string());
 }
 
 }  // namespace
@@ -122,7 +132,7 @@ std::optional<int> Session::prepare_printer() {
   options.headers = !settings_.on("no-headers");
   options.trunc = !settings_.on("no-trunc");
   options.color = wants_color(settings_.text("color"), STDOUT_FILENO);
-  options.columns = split_commas(settings_.text("columns"));
+  options.columns = goakt::split_list(settings_.text("columns"));
   if (const auto size = terminal_size()) options.width = size->columns;
   std::string error;
   printer_ = Printer::make(std::move(options), error);
@@ -142,16 +152,16 @@ std::optional<int> Session::read_token() {
   if (!token.values.empty() && (file.values.empty() || token.origin >= file.origin)) {
     options_.token = token.values.back();
   } else if (!file.values.empty()) {
-    const std::string path = expand_home(file.values.back());
-    const auto text = read_file(path);
+    const std::string path = path_setting(settings_, "token-file", contexts_);
+    const auto text = goakt::read_text_file(path);
     if (!text) return usage("token file: " + text.error().message());
-    const std::vector<std::string> lines = nonblank_lines(*text);
+    const std::vector<std::string> lines = goakt::nonblank_lines(*text);
     if (lines.size() != 1)
       return usage("the token file " + printable(path) +
                    (lines.empty() ? " is empty" : " has more than one line"));
     options_.token = lines.front();
   }
-  options_.token.erase(options_.token.find_last_not_of(" \t\r\n") + 1);
+  options_.token = std::string(goakt::trimmed(goakt::without_byte_order_mark(options_.token)));
   for (const char c : options_.token)
     if (static_cast<unsigned char>(c) <= 0x20 || static_cast<unsigned char>(c) >= 0x7F)
       return usage("the token contains spaces, control characters or non-ASCII characters");
@@ -176,12 +186,11 @@ std::optional<int> Session::prepare_client() {
     return usage("the current context " + in_quotes(context_name_) + " does not exist in " +
                      printable(contexts_.path),
                  "choose another with: goaktctl context use NAME");
-  const std::vector<std::string>& urls = settings_.at("endpoints").values;
-  if (urls.empty()) {
+  if (settings_.at("endpoints").values.empty()) {
     endpoints_ = goakt::admin::default_endpoints();
     for (const std::string& warning : endpoints_.warnings) info("warning: " + warning);
   } else {
-    auto parsed = goakt::admin::parse_endpoints(urls);
+    auto parsed = goakt::admin::parse_endpoints(settings_.endpoints());
     if (!parsed) return usage(parsed.error().message(), parsed.error().hint());
     endpoints_ = *std::move(parsed);
   }
@@ -196,16 +205,19 @@ std::optional<int> Session::prepare_client() {
   options_.dry_run = settings_.on("dry-run");
   if (const std::string dc = settings_.text("dc"); dc != kAllDatacenters)
     options_.datacenter = plain_id("dc", dc);
-  options_.tls.ca_file = expand_home(settings_.text("cacert"));
-  options_.tls.cert_file = expand_home(settings_.text("cert"));
-  options_.tls.key_file = expand_home(settings_.text("key"));
+  options_.tls.ca_file = path_setting(settings_, "cacert", contexts_);
+  options_.tls.cert_file = path_setting(settings_, "cert", contexts_);
+  options_.tls.key_file = path_setting(settings_, "key", contexts_);
   options_.tls.server_name = settings_.text("server-name");
-  if (const std::string directory = expand_home(settings_.text("tls")); !directory.empty())
+  if (const std::string directory = path_setting(settings_, "tls", contexts_); !directory.empty())
     complete_from_directory(options_.tls, directory);
   options_.tls.verify = !settings_.on("insecure-skip-verify");
   for (const std::string* file :
-       {&options_.tls.ca_file, &options_.tls.cert_file, &options_.tls.key_file})
-    if (!file->empty() && ::access(file->c_str(), R_OK) != 0) return usage("cannot read " + *file);
+       {&options_.tls.ca_file, &options_.tls.cert_file, &options_.tls.key_file}) {
+    if (file->empty()) continue;
+    if (const auto content = goakt::read_file(*file); !content)
+      return usage(content.error().message());
+  }
   if (!options_.tls.verify) {
     const bool red = wants_color(settings_.text("color"), STDERR_FILENO);
     std::fprintf(

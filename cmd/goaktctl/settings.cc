@@ -2,6 +2,7 @@
 
 #include "contexts.h"
 #include "flag_rules.h"
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/base/text.h"
 #include "output/text.h"
 #include "requests/query.h"
@@ -123,13 +124,6 @@ std::string source_of(const SettingRow& row, Origin origin) {
 constexpr std::string_view kCredentials[] = {
     "token", "token-file", "tls", "cert", "key", "server-name", "insecure-plain-http"};
 
-std::vector<std::string> endpoint_list(const std::vector<std::string>& values) {
-  std::vector<std::string> endpoints;
-  for (const std::string& value : values)
-    for (std::string& endpoint : split_commas(value)) endpoints.push_back(std::move(endpoint));
-  return endpoints;
-}
-
 bool contains_all(const std::vector<std::string>& all, const std::vector<std::string>& some) {
   return std::all_of(some.begin(), some.end(), [&all](const std::string& each) {
     return std::find(all.begin(), all.end(), each) != all.end();
@@ -199,8 +193,7 @@ bool Settings::leaves(const Context& context) const {
   const Setting& used = at("endpoints");
   if (used.origin <= Origin::context) return false;
   const auto configured = context.values.find("endpoints");
-  return configured == context.values.end() ||
-         !contains_all(endpoint_list(configured->second), endpoint_list(used.values));
+  return configured == context.values.end() || !contains_all(configured->second, endpoints());
 }
 
 void Settings::drop_credentials_of_other_endpoints(const Context& context) {
@@ -228,6 +221,15 @@ std::string Settings::text(std::string_view key) const {
   return setting.values.empty() ? std::string() : setting.values.back();
 }
 
+std::vector<std::string> Settings::endpoints() const {
+  const Setting& setting = at("endpoints");
+  if (setting.origin == Origin::context) return setting.values;
+  std::vector<std::string> urls;
+  for (const std::string& list : setting.values)
+    for (std::string& url : goakt::split_list(list)) urls.push_back(std::move(url));
+  return urls;
+}
+
 bool Settings::on(std::string_view key) const {
   return parse_switch(text(key)).value_or(false);
 }
@@ -251,7 +253,7 @@ std::optional<std::string> Settings::error() const {
         return source_of(row, setting.origin) + " must not be empty";
       if (is_selector(key) && row.kind != SettingKind::list && value != setting.values.back())
         return source_of(row, setting.origin) + " has several values";
-      if ((key == "endpoints" || key == "columns" || key == "node") && has_empty_item(value))
+      if ((key == "endpoints" || key == "columns" || key == "node") && goakt::has_empty_item(value))
         return source_of(row, setting.origin) + " has an empty item";
       if (key == "request-id" &&
           std::ranges::any_of(value, [](char c) { return c < ' ' || c > '~'; }))

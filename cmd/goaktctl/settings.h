@@ -62,6 +62,8 @@ class Settings {
 
   const Setting& at(std::string_view key) const;
   std::string text(std::string_view key) const;
+  // Returns the URLs of the endpoints. Those of a context are a list already, and may have commas.
+  std::vector<std::string> endpoints() const;
   bool on(std::string_view key) const;
   std::int64_t number(std::string_view key) const;
   std::chrono::milliseconds duration(std::string_view key) const;

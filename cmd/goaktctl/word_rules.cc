@@ -1,6 +1,7 @@
 #include "word_rules.h"
 
 #include "command.h"
+#include "goakt/base/formats/plain_text.h"
 #include "output/text.h"
 #include "settings.h"
 
@@ -23,7 +24,8 @@ std::map<std::string, SpelledFlag> flags_by_spelling(const Command* command) {
   std::map<std::string, SpelledFlag> flags;
   const auto add = [&](std::string_view names, bool takes_value) {
     const std::string name(long_name(names));
-    for (const std::string& spelling : split_commas(names)) flags[spelling] = {name, takes_value};
+    for (const std::string& spelling : goakt::split_list(names))
+      flags[spelling] = {name, takes_value};
     if (!takes_value) flags["--no" + name.substr(1)] = {name, false, true};
   };
   for (const SettingRow& row : setting_rows()) add(row.flags, row.takes_value());

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <sstream>
 #include <string>
 
 namespace goakt::discovery {
@@ -61,12 +60,10 @@ void HttpCalls::cancel() {
 }
 
 Result<std::vector<http::Address>> server_addresses(const config::Settings& settings,
-                                                    config::TextKey key,
+                                                    config::TypedKey<config::KeyType::list> key,
                                                     std::string_view default_scheme) {
   std::vector<http::Address> addresses;
-  std::istringstream list(settings.get(key));
-  for (std::string text; std::getline(list, text, ',');) {
-    text.erase(0, text.find_first_not_of(' '));
+  for (const std::string& text : settings.get(key)) {
     auto address = http::Address::parse(text, default_scheme);
     if (!address) return unexpected(std::move(address).error().while_doing(key.name()));
     addresses.push_back(*std::move(address));

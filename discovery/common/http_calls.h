@@ -53,9 +53,9 @@ class HttpCalls {
   http::Client* client_ GOAKT_GUARDED_BY(mutex_) = nullptr;
 };
 
-// Parses a setting that is a comma-separated list of HOST:PORT or URLs. The error names the key.
-[[nodiscard]] Result<std::vector<http::Address>> server_addresses(const config::Settings& settings,
-                                                                  config::TextKey key,
-                                                                  std::string_view default_scheme);
+// Parses a setting that is a list of HOST:PORT or URLs. The error names the key.
+[[nodiscard]] Result<std::vector<http::Address>> server_addresses(
+    const config::Settings& settings, config::TypedKey<config::KeyType::list> key,
+    std::string_view default_scheme);
 
 }  // namespace goakt::discovery

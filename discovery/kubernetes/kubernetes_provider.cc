@@ -3,6 +3,8 @@
 #include "discovery/common/http_calls.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/formats/percent_encoding.h"
+#include "goakt/base/formats/plain_text.h"
+#include "goakt/base/formats/read_file.h"
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/discovery/cancellation.h"
 #include "goakt/config/node_keys.h"
@@ -10,7 +12,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <cstdlib>
-#include <fstream>
 #include <functional>
 #include <iterator>
 #include <map>
@@ -25,11 +26,10 @@ constexpr const char* kPageSize = "500";
 // Older deletions are forgotten.
 constexpr std::size_t kMaxDeletedPods = 256;
 
+// A file may be missing, as behind kubectl proxy. KubernetesProvider::connect() reports other
+// errors.
 std::string trimmed_file(const std::string& path) {
-  std::ifstream file(path);
-  std::string text{std::istreambuf_iterator<char>(file), {}};
-  text.erase(text.find_last_not_of(" \r\n\t") + 1);
-  return text;
+  return std::string(trimmed(read_text_file(path).value_or("")));
 }
 
 Result<http::Address> api_server_of_pod() {
@@ -169,6 +169,10 @@ class KubernetesProvider final : public Provider {
 };
 
 Result<HttpCalls*> KubernetesProvider::connect() {
+  for (const char* const name : {"/token", "/namespace"}) {
+    const std::string path = options_.account_folder + name;
+    if (!is_missing_file(path)) GOAKT_CHECK(read_text_file(path));
+  }
   MutexLock lock(mutex_);
   if (!calls_) {
     std::vector<http::Address> servers = options_.api_servers;
@@ -177,7 +181,7 @@ Result<HttpCalls*> KubernetesProvider::connect() {
     }
     http::Tls tls;
     const std::string authority = options_.account_folder + "/ca.crt";
-    if (std::ifstream(authority)) tls.ca_file = authority;
+    if (!is_missing_file(authority)) tls.ca_file = authority;
     calls_ = std::make_unique<HttpCalls>(std::move(servers), std::move(tls));
   }
   return calls_.get();

@@ -93,6 +93,10 @@ RULES = [
     Rule(r'"(?:\.expiry|\.position|activity[:;]|goakt\.StoredActivity)|\b(?:due|message)\.number (?:<|<=|==) 0\b|\.number = -',
          "let the codec of durable/storage/durable_work.h tell the type of a row", ("durable/storage/durable_work.cc",)),
 
+    # Files. The exceptions read those of the kernel.
+    Rule(r"\bstd::ifstream\b|\bBIO_new_file\(|\bPEM_read_bio_", "use base/formats/read_file.h or base/formats/pem.h",
+         ("base/formats/pem.cc", "base/resources.cc", "net/local_address.cc", "node/internal/process_file.cc", "node/telemetry/stacks.cc")),
+
     # Settings
     Rule(r"\bkCluster(?:Store|SplitBrainStrategy|Enabled)\b|\bkDatacenterEnabled\b", "ask the config::Topology", ("config/",)),
     Rule(r'\b(?:TypedKey<[\w:]+>|(?:Text|Number|Flag|Duration)Key|config::Key|config::find_key)(?: \w+)?[({](?:\.name = )?"',

@@ -2,6 +2,7 @@
 #include "commands/actor_description.h"
 #include "exit_codes.h"
 #include "goakt/base/formats/percent_encoding.h"
+#include "goakt/base/formats/plain_text.h"
 #include "output/text.h"
 #include "requests/each_target.h"
 #include "requests/message_flags.h"
@@ -344,12 +345,12 @@ std::optional<std::vector<std::string>> names_of(Session& session,
                                                  const std::string& file, int& exit) {
   std::vector<std::string> names = given;
   if (!file.empty()) {
-    const auto text = read_input(file);
+    const auto text = read_text_input(file);
     if (!text) {
       exit = session.usage(text.error().message());
       return std::nullopt;
     }
-    for (std::string& line : nonblank_lines(*text))
+    for (std::string& line : goakt::nonblank_lines(*text))
       names.push_back(from_name_word("@actor", std::move(line)));
   }
   if (!names.empty() || !file.empty()) return names;

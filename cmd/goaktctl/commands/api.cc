@@ -1,5 +1,6 @@
 #include "command.h"
 #include "exit_codes.h"
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/base/text.h"
 #include "node_flag.h"
 #include "output/text.h"
@@ -44,10 +45,14 @@ int call_api(Session& session, const ApiOptions& o) {
       return session.usage(
           "the path contains spaces or control characters; use percent-encoding, for example %20");
   if (!o.data.empty()) {
-    auto body = read_argument(o.data);
+    // A body may be binary, such as a descriptor set.
+    auto body = o.data == "-"             ? read_input(o.data)
+                : o.data.starts_with('@') ? read_input(o.data.substr(1))
+                                          : goakt::Result<std::string>(o.data);
     if (!body) return session.usage(body.error().message());
     // The node would execute the request with its defaults.
-    if (nonblank_lines(*body).empty()) return session.usage("--data: the body is empty");
+    if (goakt::trimmed(goakt::without_byte_order_mark(*body)).empty())
+      return session.usage("--data: the body is empty");
     call.body = std::move(*body);
     call.content_type =
         call.method == "PATCH" ? "application/merge-patch+json" : "application/json";

@@ -2,6 +2,7 @@
 #include "commands/secrets.h"
 #include "contexts.h"
 #include "exit_codes.h"
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/base/replace_file.h"
 #include "goakt/base/text.h"
 #include "output/text.h"
@@ -141,14 +142,15 @@ std::optional<std::string> set_value(Context& context, const std::string& pair) 
     return "unknown key " + in_quotes(key) + (near.empty() ? "" : "; did you mean " + near + "?");
   }
   const std::string value = pair.substr(equals + 1);
+  if (!goakt::is_plain_text(value)) return key + " must be UTF-8 text";
   if (value.empty()) {
     context.values.erase(key);
     return std::nullopt;
   }
   if (key == "endpoints") {
-    auto parsed = goakt::admin::parse_endpoints({value});
+    auto parsed = goakt::admin::parse_endpoints(goakt::split_list(value));
     if (!parsed) return parsed.error().message();
-    context.values[key] = split_commas(value);
+    context.values[key] = goakt::split_list(value);
     return std::nullopt;
   }
   if (key == "confirm")
@@ -169,7 +171,9 @@ int apply(Session& session, Context& context, const std::vector<std::string>& pa
 
 std::optional<int> check_context_name(Session& session, const std::string& name) {
   // With "=", it is the first setting of a command line that lacks the name.
-  if (name != "-" && name.find_first_of(" \t\n\"=") == std::string::npos) return std::nullopt;
+  if (goakt::is_plain_text(name) && name != "-" &&
+      name.find_first_of(" \t\n\"=") == std::string::npos)
+    return std::nullopt;
   return session.usage("that is not a valid context name (no spaces, quotes or =, not -)");
 }
 

@@ -9,13 +9,16 @@ void LineBatcher::finish() {
 std::optional<Batch> LineBatcher::take(bool partial) {
   bool is_full = false;
   while (!is_full) {
-    const auto feed = pending_.find('\n', scanned_);
-    if (feed == std::string::npos) break;
+    const auto feed = pending_.find('\n', searched_);
+    if (feed == std::string::npos) {
+      searched_ = pending_.size();
+      break;
+    }
     if (feed + 1 > limits_.bytes && lines_ != 0) {
       is_full = true;  // this line begins the next batch
       break;
     }
-    scanned_ = feed + 1;
+    scanned_ = searched_ = feed + 1;
     ++lines_;
     is_full = lines_ >= limits_.lines || scanned_ >= limits_.bytes;
   }
@@ -23,6 +26,7 @@ std::optional<Batch> LineBatcher::take(bool partial) {
   Batch batch{pending_.substr(0, scanned_), next_line_, lines_};
   next_line_ += lines_;
   pending_.erase(0, scanned_);
+  searched_ -= scanned_;
   scanned_ = 0;
   lines_ = 0;
   return batch;

@@ -39,16 +39,23 @@ class LineBatcher {
   std::optional<Batch> rest() { return take(true); }
 
   bool has_lines() const {
-    return pending_.find('\n', scanned_) != std::string::npos || lines_ != 0;
+    return lines_ != 0 || pending_.find('\n', searched_) != std::string::npos;
   }
+
+  // Returns the size of the line whose end has not arrived, after full() has returned nothing.
+  std::size_t unfinished_bytes() const { return pending_.size() - scanned_; }
+
+  // Returns the number of the first line that no batch has had.
+  std::uint64_t next_line() const { return next_line_; }
 
  private:
   std::optional<Batch> take(bool partial);
 
   Limits limits_;
   std::string pending_;
-  std::size_t scanned_ = 0;  // end of the lines that have been counted
-  std::size_t lines_ = 0;    // in pending_[0, scanned_)
+  std::size_t scanned_ = 0;   // end of the lines that have been counted
+  std::size_t searched_ = 0;  // no line ends between scanned_ and this position
+  std::size_t lines_ = 0;     // in pending_[0, scanned_)
   std::uint64_t next_line_ = 1;
 };
 

@@ -2,6 +2,7 @@
 
 #include "commands/line_batcher.h"
 #include "exit_codes.h"
+#include "goakt/base/formats/read_file.h"
 #include "interrupt.h"
 #include "output/text.h"
 #include "requests/stream.h"
@@ -26,6 +27,8 @@ using Clock = std::chrono::steady_clock;
 constexpr std::size_t kMaxReadAhead = 2;
 constexpr std::chrono::milliseconds kBatchDelay{100};
 constexpr std::size_t kReadSize = 256 * 1024;
+// The node accepts no longer request.
+constexpr std::size_t kMaxLineMebibytes = 16;
 constexpr const char* kUncertain = " may or may not have been accepted";
 
 // Reads input lines on its own thread and groups them into batches, up to two batches ahead of the
@@ -97,12 +100,17 @@ class BatchReader {
       if (ready > 0) {
         const auto got = ::read(input_, buffer.data(), buffer.size());
         if (got < 0 && (errno == EINTR || errno == EAGAIN)) continue;
-        if (got < 0) return end(std::string("cannot read the input: ") + std::strerror(errno));
+        if (got < 0) return end(std::strerror(errno));
         if (got == 0) break;
         batcher.feed({buffer.data(), static_cast<std::size_t>(got)});
       }
       while (auto batch = batcher.full())
         if (!push(std::move(*batch))) return;
+      if (batcher.unfinished_bytes() > (kMaxLineMebibytes << 20U)) {
+        if (auto batch = batcher.rest(); batch && !push(std::move(*batch))) return;
+        return end("line " + with_thousands(batcher.next_line()) + " is longer than " +
+                   std::to_string(kMaxLineMebibytes) + " MiB");
+      }
       if (!batcher.has_lines()) {
         waiting_since.reset();
       } else if (!waiting_since) {
@@ -198,14 +206,15 @@ void print_results(Printer& out, std::string_view lines) {
 }
 
 int open_input(const std::string& file) {
-  return file == "-" ? ::dup(STDIN_FILENO) : ::open(file.c_str(), O_RDONLY | O_CLOEXEC);
+  return file == "-" ? ::dup(STDIN_FILENO)
+                     : ::open(goakt::resolve_path(file).c_str(), O_RDONLY | O_CLOEXEC);
 }
 
 }  // namespace
 
 int send_file(Session& session, const std::string& file) {
   const int input = open_input(file);
-  if (input < 0) return session.usage(file + ": " + std::strerror(errno));
+  if (input < 0) return session.usage("cannot read " + file + ": " + std::strerror(errno));
   // A batch may contain a thousand asks, each with its own timeout.
   session.client().set_timeout(std::max<std::chrono::milliseconds>(
       session.settings().duration("timeout"), std::chrono::minutes(6)));
@@ -245,8 +254,9 @@ int send_file(Session& session, const std::string& file) {
       progress.show();
     }
     if (const std::string error = reader.error(); !error.empty()) {
-      session.info("goaktctl: " + error);
-      exit = Exit::failed;
+      exit =
+          session.fail(Exit::failed, "failed",
+                       "cannot read " + (file == "-" ? std::string("stdin") : file) + ": " + error);
     }
   }
   ::close(input);

@@ -1,6 +1,7 @@
 #include "output/schema.h"
 
 #include "goakt/base/address.h"
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/text.h"
 #include "output/api_fields.h"
@@ -121,7 +122,7 @@ std::optional<std::string> field_value_error(std::string_view api_schema, const 
     if (goakt::parse_real(value)) return std::nullopt;
     return in_quotes(value) + " is not a value of " + path + ", which is a number";
   }
-  const std::vector<std::string> values = split_commas(described->second);
+  const std::vector<std::string> values = goakt::split_list(described->second);
   if (std::ranges::count(values, value) != 0) return std::nullopt;
   return in_quotes(value) + " is not a value of " + path + "; use one of " + joined_words(values);
 }

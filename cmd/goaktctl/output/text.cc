@@ -122,14 +122,4 @@ std::string format_time(std::chrono::system_clock::time_point time) {
   return goakt::format_timestamp(time);
 }
 
-std::vector<std::string> split_commas(std::string_view list) {
-  std::vector<std::string> words;
-  while (!list.empty()) {
-    const auto comma = list.find(',');
-    if (comma != 0) words.emplace_back(list.substr(0, comma));
-    list.remove_prefix(comma == std::string_view::npos ? list.size() : comma + 1);
-  }
-  return words;
-}
-
 }  // namespace goaktctl

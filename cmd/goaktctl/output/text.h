@@ -44,7 +44,4 @@ std::string short_number(double number);
 std::optional<std::chrono::system_clock::time_point> parse_time(std::string_view text);
 std::string format_time(std::chrono::system_clock::time_point time);
 
-// Splits "a,b,,c" into a, b and c.
-std::vector<std::string> split_commas(std::string_view list);
-
 }  // namespace goaktctl

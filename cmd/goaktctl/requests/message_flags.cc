@@ -12,7 +12,7 @@ namespace {
 
 // Binary data can only come from a file, so the @ is optional.
 std::optional<std::string> binary_argument(const std::string& file, std::string& error) {
-  auto bytes = file.starts_with('@') ? read_argument(file) : read_input(file);
+  auto bytes = read_input(file.starts_with('@') ? file.substr(1) : file);
   if (bytes) return *std::move(bytes);
   error = bytes.error().message();
   return std::nullopt;

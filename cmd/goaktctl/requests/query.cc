@@ -1,6 +1,7 @@
 #include "requests/query.h"
 
 #include "goakt/base/formats/percent_encoding.h"
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/base/grain_id.h"
 #include "output/text.h"
 
@@ -86,7 +87,7 @@ std::string from_name_word(std::string_view source, std::string word) {
 std::vector<std::string> node_names(std::span<const std::string> values) {
   std::vector<std::string> names;
   for (const std::string& list : values)
-    for (std::string& word : split_commas(list))
+    for (std::string& word : goakt::split_list(list))
       names.push_back(from_name_word("@node", std::move(word)));
   return names;
 }

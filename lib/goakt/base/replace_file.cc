@@ -99,6 +99,12 @@ Status replace_file(const std::string& path, std::string_view content, mode_t mo
   return {};
 }
 
+Status replace_data_file(const std::string& path, std::string_view content) {
+  std::error_code ignored;  // replace_file() reports a directory that is missing.
+  std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored);
+  return replace_file(path, content);
+}
+
 FileLock::FileLock(const std::string& path) {
   std::error_code error;
   const std::filesystem::path folder = target_of(path, error).parent_path();

@@ -17,6 +17,9 @@ namespace goakt {
 // Errors: permission_denied, or internal, with the reason.
 [[nodiscard]] GOAKT_INTERNAL_API Status replace_file(const std::string& path,
                                                      std::string_view content, mode_t most = 0640);
+// The same for a file in the data directory of a node, which it creates if that is missing.
+[[nodiscard]] GOAKT_INTERNAL_API Status replace_data_file(const std::string& path,
+                                                          std::string_view content);
 
 // Locks a file against other programs that change it. Hold the lock from reading the old content
 // until the new content has been written, so that no concurrent change is lost.

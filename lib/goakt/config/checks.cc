@@ -1,6 +1,7 @@
 #include "goakt/config/checks.h"
 
 #include "goakt/base/formats/host_pattern.h"
+#include "goakt/base/formats/read_file.h"
 #include "goakt/base/formats/safe_text.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/log.h"
@@ -14,13 +15,8 @@
 #include "goakt/config/topology.h"
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
-#include <filesystem>
 #include <iterator>
-#include <sstream>
 #include <string_view>
-#include <unistd.h>
 
 namespace goakt::config {
 
@@ -100,11 +96,7 @@ class Checks {
 
   void readable(KeyRef key, const std::string& path) {
     if (path.empty()) return;
-    std::error_code error;
-    if (std::filesystem::is_directory(path, error))
-      report(key, "\"" + path + "\" is a directory, not a file");
-    else if (::access(path.c_str(), R_OK) != 0)
-      report(key, "\"" + path + "\" cannot be read: " + std::strerror(errno));
+    if (const auto content = read_file(path); !content) report(key, content.error().message());
   }
 
   std::vector<Diagnostic> take() { return std::move(diagnostics_); }
@@ -288,10 +280,8 @@ void check_server_schemes(const Settings& settings, Checks& checks) {
   check_etcd_schemes(settings, kEtcdEndpoints, etcd_connection(settings), checks);
   if (is_set(kDiscoveryConsulToken) || is_set(kDiscoveryConsulTlsCa) ||
       is_set(kDiscoveryConsulTlsCert)) {
-    std::vector<std::string> agents;
-    std::istringstream list(settings.get(kDiscoveryConsulAddress));
-    for (std::string agent; std::getline(list >> std::ws, agent, ',');) agents.push_back(agent);
-    require_schemes(settings, kDiscoveryConsulAddress, agents, "https://", "http://", checks);
+    require_schemes(settings, kDiscoveryConsulAddress, settings.get(kDiscoveryConsulAddress),
+                    "https://", "http://", checks);
   }
   // The client of NATS insists on TLS as soon as it has a file for that.
   if ((is_set(kNatsPassword) || is_set(kNatsToken)) && !is_set(kNatsTlsCa) && !is_set(kNatsTlsCert))
@@ -317,15 +307,25 @@ void check_etcd_tables(const Settings& settings, bool check_files, Checks& check
 void check_named_files(const Settings& settings, Checks& checks) {
   std::set<std::string> in_tls_directory;
   for (const Key& key : keys()) {
-    const bool is_of_tls =
-        key.name.find("tls.") != std::string_view::npos && key.type == KeyType::text;
-    if (KeyRef(key) == kTlsDir || (!is_of_tls && KeyRef(key) != kAdminTokenFile)) continue;
+    if (key.form != Form::file) continue;
     if (settings.is_default(key))
       in_tls_directory.insert(settings.text(key));
     else
       checks.readable(key, settings.text(key));
   }
   for (const std::string& path : in_tls_directory) checks.readable(kTlsDir, path);
+}
+
+// The node would take such an item for one name, which matches nothing.
+void check_commas(const Settings& settings, Checks& checks) {
+  for (const auto key : {kClusterRoles, kAdminNames, kApiAllowedOrigins, kEtcdEndpoints,
+                         kNatsServers, kDiscoveryConsulAddress, kDiscoveryKubernetesApiServer})
+    for (const std::string& item : settings.get(key))
+      if (item.find(',') != std::string::npos)
+        checks.report(key, "must not have a comma in an item");
+  for (const auto& [name, value] : settings.get(kDiscoveryKubernetesPodLabels))
+    if ((name + value).find(',') != std::string::npos)
+      checks.report(kDiscoveryKubernetesPodLabels, "must not have a comma in an item");
 }
 
 void check_cluster(const Settings& settings, Checks& checks) {
@@ -380,6 +380,11 @@ std::vector<Diagnostic> find_errors(const Settings& settings, bool check_files,
   if (const std::string& schema = settings.get(kStatePostgresSchema);
       schema.size() > 63 || schema.starts_with("pg_"))
     checks.report(kStatePostgresSchema, "must have at most 63 characters, and not start with pg_");
+  if (settings.origin(kStatePostgresUrl) > Origin::file &&
+      settings.get(kStatePostgresUrl).empty() && settings.is_default(kStateEngine))
+    checks.report(kStatePostgresUrl,
+                  "is empty; to use SQLite, remove it or set state.engine to sqlite");
+  check_commas(settings, checks);
   check_memory(settings, checks);
   check_remoting(settings, checks);
   check_access_to_remoting(settings, checks);

@@ -1,11 +1,13 @@
 #include "goakt/config/documents.h"
 
 #include "goakt/base/formats/json.h"
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/base/formats/safe_text.h"
 #include "goakt/config/actors.h"
 #include "goakt/config/auto_values.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
+#include "goakt/config/toml_text.h"
 #include "goakt/config/topology.h"
 
 #include <utility>
@@ -20,53 +22,42 @@ constexpr std::string_view kActorExample =
     "#     name = \"ledger\"\n"
     "#     kind = \"shop.ledger\"\n";
 
-std::string in_quotes(std::string_view text) {
-  return Json(text).dump();
-}
-
-// Quotes the name of a table member unless TOML allows it as a bare key.
-std::string toml_name(const std::string& name) {
-  const bool bare = !name.empty() && name.find_first_not_of(
-                                         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-                                         "0123456789-_") == std::string::npos;
-  return bare ? name : in_quotes(name);
-}
-
 // Doubles each $, which would otherwise start a variable.
-std::string toml_string(std::string_view text) {
+std::string toml_setting(std::string_view text) {
   std::string escaped;
   for (const char c : text) escaped.append(c == '$' ? 2 : 1, c);
-  return in_quotes(escaped);
+  return toml_string(escaped);
 }
 
 std::string toml_from_json(const Json& json) {
-  if (json.is_string()) return toml_string(json.text());
+  if (json.is_string()) return toml_setting(json.text());
   std::string items;
   for (const Json& item : json.items()) items += (items.empty() ? "" : ", ") + toml_from_json(item);
   for (const auto& [name, value] : json.members())
-    items += (items.empty() ? "" : ", ") + toml_name(name) + " = " + toml_from_json(value);
+    items += (items.empty() ? "" : ", ") + toml_key(name) + " = " + toml_from_json(value);
   if (json.is_array()) return "[" + items + "]";
   return json.is_object() ? "{" + items + "}" : json.dump();
 }
 
-// Converts a value from the syntax of flags to TOML.
-std::string toml_value(const Key& key, const std::string& text) {
+// Converts a value from the syntax of flags to TOML. For a list or a map, `parts` are its items.
+std::string toml_value(const Key& key, const std::string& text,
+                       const std::vector<std::string>& parts) {
   switch (key.type) {
     case KeyType::number:
     case KeyType::real:
     case KeyType::flag:
-      return text.empty() || text == kAutoValue ? in_quotes(text) : text;
+      return text.empty() || text == kAutoValue ? toml_string(text) : text;
     case KeyType::list: {
       std::string items;
-      for (const std::string& item : parse_list(text))
-        items += (items.empty() ? "" : ", ") + toml_string(item);
+      for (const std::string& item : parts)
+        items += (items.empty() ? "" : ", ") + toml_setting(item);
       return "[" + items + "]";
     }
     case KeyType::map: {
       std::string items;
       for (const auto& [name, value] :
-           parse_map(text).value_or(std::vector<std::pair<std::string, std::string>>()))
-        items += (items.empty() ? "" : ", ") + toml_name(name) + " = " + toml_string(value);
+           parse_map(parts).value_or(std::vector<std::pair<std::string, std::string>>()))
+        items += (items.empty() ? "" : ", ") + toml_key(name) + " = " + toml_setting(value);
       return "{" + items + "}";
     }
     case KeyType::table:
@@ -78,8 +69,12 @@ std::string toml_value(const Key& key, const std::string& text) {
       return items.empty() ? "[]" : "[" + items + "\n]";
     }
     default:
-      return toml_string(text);
+      return toml_setting(text);
   }
+}
+
+std::string toml_default(const Key& key) {
+  return toml_value(key, std::string(key.default_value), split_list(key.default_value));
 }
 
 // Describes the valid values: "number from 1 to 64", "duration, or off".
@@ -238,9 +233,9 @@ constexpr const char* kMarkdownTableHead = "| key | default | description |\n|--
 
 std::string markdown_row(const Key& key) {
   return "| `" + std::string(key.name) + "`" + (key.reload ? " ↻" : "") +
-         (key.cluster_only ? " ○" : "") + " | `" + toml_value(key, std::string(key.default_value)) +
-         "` | " + std::string(key.doc) + "; " + type_text(key) +
-         (key.secret ? "; never printed" : "") + " |\n";
+         (key.cluster_only ? " ○" : "") + " | `" + toml_default(key) + "` | " +
+         std::string(key.doc) + "; " + type_text(key) + (key.secret ? "; never printed" : "") +
+         " |\n";
 }
 
 std::string actors_as_markdown() {
@@ -289,8 +284,7 @@ std::string defaults_as_toml(const KeyTable& table) {
       [&](const Key& key) {
         out += "# " + std::string(key.doc) + "; " + type_text(key);
         if (const std::string special = marks(key); !special.empty()) out += " [" + special + "]";
-        out += "\n# " + std::string(without_section(key.name)) + " = " +
-               toml_value(key, std::string(key.default_value)) + "\n";
+        out += "\n# " + std::string(without_section(key.name)) + " = " + toml_default(key) + "\n";
         if (key.type == KeyType::tables) out += kActorExample;
       });
   return out;
@@ -306,11 +300,13 @@ std::string settings_as_toml(const Settings& settings, const ShowOptions& option
         if (options.omit_defaults && settings.is_default(key)) return;
         if (!pending.empty()) out += (out.empty() ? "" : "\n") + std::exchange(pending, {});
         std::string text = is_auto(settings, key) ? std::string(kAutoValue) : settings.text(key);
+        const auto parts = is_auto(settings, key) ? split_list(text)
+                                                  : settings.get(TypedKey<KeyType::list>(key.name));
         if (options.has_demo_kinds && KeyRef(key) == kDemoKinds) text = "true";
         if (!has_remoting && implies_remoting(key) && settings.is_default(key)) out += "# ";
         out += std::string(without_section(key.name)) + " = " +
-               (key.secret && !text.empty() ? in_quotes(kHiddenSecret)
-                                            : mask_credentials(toml_value(key, text)));
+               (key.secret && !text.empty() ? toml_string(kHiddenSecret)
+                                            : mask_credentials(toml_value(key, text, parts)));
         if (options.origin) {
           const std::string& place = settings.location(key);
           out += "  # " + (place.empty() ? std::string(to_string(settings.origin(key))) : place);
@@ -447,11 +443,18 @@ single keys. A file whose name ends in `.json` contains the same keys as JSON.
 |---|---|---|
 | duration | `"250ms"`, `"5s"`, `"1h30m"`, or a number of seconds | `250ms` |
 | size | `"64KiB"`, `"16MiB"`, or a number of bytes | `64KiB` |
-| list | `["a", "b"]` | `a,b` |
+| list | `["a", "b"]`; an item may contain commas | `a,b`, or one item on each line |
+| text | `"1.10"`; only plain whole numbers need no quotes | `1.10` |
+| path | relative to the directory of the configuration file, also in `conf.d` | relative to the working directory |
 | table | `{a = "1", b = "2"}` | `a=1,b=2` |
 | list of tables | `[{a = "1"}, {a = "2"}]`, or a section `[[KEY]]` for each table | `{"a": "1"},{"a": "2"}` |
 
 In files, `${NAME}` and `${NAME:-default}` within strings are replaced by environment variables; `$$` is a single `$`.
+A path may begin with `~/`. White space around an item, or around the content of a `_FILE`, is ignored. An empty variable does not erase a
+value of a file, unless the default is not empty.
+
+Files are UTF-8 within [these limits](limits.md#files). If one cannot be used, the node does not start, and a reload changes nothing.
+A pipe is read once, and keeps its content for reloads.
 
 | command | |
 |---|---|
@@ -498,8 +501,7 @@ std::string reference_as_man_page() {
       },
       [&](const Key& key) {
         out += ".TP\n.B " + man_text(key.name) + "\n" + man_text(key.doc) + ".\n" +
-               man_text(type_text(key)) + "; default " +
-               man_text(toml_value(key, std::string(key.default_value)));
+               man_text(type_text(key)) + "; default " + man_text(toml_default(key));
         if (const std::string special = marks(key); !special.empty())
           out += "; " + man_text(special);
         out += ".\n";

@@ -1,40 +1,21 @@
 #include "goakt/config/file.h"
 
 #include "goakt/base/formats/json.h"
+#include "goakt/base/formats/plain_text.h"
+#include "goakt/base/formats/read_file.h"
+#include "goakt/base/text.h"
+#include "goakt/config/toml_text.h"
 
 #include <toml++/toml.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
 #include <filesystem>
-#include <fstream>
 
 namespace goakt::config {
 
 namespace {
 
 namespace fs = std::filesystem;
-
-// Limits the memory that a wrong path, such as a device, can take.
-constexpr std::uintmax_t kMaxBytes = 4 << 20;
-
-Result<std::string> content_of(const std::string& path) {
-  std::error_code error;
-  if (fs::is_directory(path, error))
-    return fail(ErrorCode::invalid_argument, path + ": is a directory, not a file");
-  std::ifstream in(path, std::ios::binary);
-  if (!in) {
-    return fail(errno == EACCES ? ErrorCode::permission_denied : ErrorCode::invalid_argument,
-                path + ": cannot be read: " + std::strerror(errno));
-  }
-  std::string content(kMaxBytes + 1, '\0');
-  in.read(content.data(), static_cast<std::streamsize>(content.size()));
-  content.resize(static_cast<std::size_t>(in.gcount()));
-  if (content.size() > kMaxBytes)
-    return fail(ErrorCode::invalid_argument, path + ": is larger than 4 MiB");
-  return content;
-}
 
 // Collects the settings that a parser finds in one configuration file, with their locations, and
 // expands the environment variables in their values. The TOML and JSON parsers both use it.
@@ -63,23 +44,30 @@ class Reader {
     entries_.push_back(std::move(entry));
   }
 
-  // Expands an item of a list or a map. Items are joined by commas, so they must not contain any.
-  std::optional<std::string> item(std::string text, std::string& error) const {
-    if (const auto bad = expand(text, environment_)) {
-      error = *bad;
-      return std::nullopt;
+  // Adds a value of any type but `table` and `tables`.
+  void add_value(const std::string& key, const Json& value, std::uint32_t line,
+                 std::uint32_t column) {
+    const Key* const known = keys.find(key);
+    if (known == nullptr) return add(key, "", "", line, column);
+    std::string error;
+    if (!value.is_array() && !value.is_object()) {
+      auto text = scalar(*known, value, error);
+      return add(key, std::move(text), error, line, column);
     }
-    if (text.find(',') == std::string::npos) return text;
-    error = "must not have a comma in an item";
-    return std::nullopt;
-  }
-
-  std::optional<std::string> single(std::string text, std::string& error) const {
-    if (const auto bad = expand(text, environment_)) {
-      error = *bad;
-      return std::nullopt;
+    if (known->type != KeyType::list && known->type != KeyType::map)
+      return add(key, std::nullopt, "must be a single value, not a list", line, column);
+    std::vector<std::string> items;
+    const auto append = [&](const std::string& prefix, const Json& item) {
+      const std::string text = prefix + scalar(*known, item, error).value_or("");
+      if (!trimmed(text).empty()) items.emplace_back(trimmed(text));
+    };
+    for (const Json& item : value.items()) append("", item);
+    for (const auto& [name, item] : value.members()) {
+      if (name.find('=') != std::string::npos) error = "must not have = in a name";
+      append(name + "=", item);
     }
-    return text;
+    add(key, std::nullopt, error, line, column);
+    entries_.back().items = std::move(items);
   }
 
   // Adds the value of a key of type `table`. An empty one is the same as none.
@@ -120,6 +108,33 @@ class Reader {
   }
 
  private:
+  std::optional<std::string> single(std::string text, std::string& error) const {
+    if (const auto bad = expand(text, environment_)) {
+      error = *bad;
+      return std::nullopt;
+    }
+    return text;
+  }
+
+  std::optional<std::string> scalar(const Key& key, const Json& value, std::string& error) const {
+    if (value.is_bool() || value.integer()) return value.dump();
+    const bool wants_text =
+        key.type == KeyType::text || key.type == KeyType::list || key.type == KeyType::map;
+    if (value.is_number() && !wants_text) return real_text(value.number().value_or(0));
+    if (!value.is_string()) {
+      error = value.is_number()
+                  ? "is text, so a number such as 1.10 would lose its form; write it in quotes"
+                  : "must be a string, a number, true or false";
+      return std::nullopt;
+    }
+    const std::string written = value.text();
+    auto text = single(written, error);
+    if (!key.secret || text != "" || written.empty() || written.find(":-") != std::string::npos)
+      return text;
+    error = "refers to a variable that is empty; write ${NAME:-} if it may be";
+    return std::nullopt;
+  }
+
   // Expands the variables in all strings of a value. Returns false if one of them is invalid.
   bool expand_strings(Json& value, std::string& error) const {
     if (value.is_string()) {
@@ -139,51 +154,34 @@ class Reader {
   std::vector<FileEntry> entries_;
 };
 
-std::optional<std::string> scalar(const toml::node& node, const Reader& reader, std::string& error,
-                                  bool in_list) {
-  if (const auto* text = node.as_string())
-    return in_list ? reader.item(text->get(), error) : reader.single(text->get(), error);
-  if (const auto* number = node.as_integer()) return std::to_string(number->get());
-  if (const auto* number = node.as_floating_point()) return real_text(number->get());
-  if (const auto* flag = node.as_boolean()) return std::string(flag->get() ? "true" : "false");
-  error = "must be a string, a number, true or false";
-  return std::nullopt;
+// Returns false for such forms as 0x10, 1_000 and +1.
+bool is_plain_decimal(const toml::value<std::int64_t>& number) {
+  const toml::source_region& at = number.source();
+  return number.flags() == toml::value_flags::none &&
+         at.end.column - at.begin.column == std::to_string(number.get()).size();
 }
 
-// Converts [a, b] and {x = a} to the syntax of flags: "a,b" and "x=a".
-std::optional<std::string> joined(const toml::node& node, const Reader& reader,
-                                  std::string& error) {
-  std::string all;
-  const auto append = [&](const std::string& before, const toml::node& item) {
-    const auto text = scalar(item, reader, error, true);
-    if (text) all += (all.empty() ? "" : ",") + before + *text;
-    return text.has_value();
-  };
-  if (const auto* array = node.as_array()) {
-    for (const toml::node& item : *array)
-      if (!append("", item)) return std::nullopt;
-  } else if (const auto* table = node.as_table()) {
-    for (const auto& [name, item] : *table)
-      if (!append(std::string(name.str()) + "=", item)) return std::nullopt;
-  }
-  return all;
-}
-
-// Returns null for a date or a time.
-Json json_of(const toml::node& node) {
+// Returns null for a date or a time. With `keeps_form`, a number remains an integer only if it
+// would be printed as it was written.
+Json json_of(const toml::node& node, bool keeps_form) {
   if (const auto* text = node.as_string()) return text->get();
-  if (const auto* number = node.as_integer()) return number->get();
+  if (const auto* number = node.as_integer()) {
+    if (keeps_form && !is_plain_decimal(*number)) return static_cast<double>(number->get());
+    return number->get();
+  }
   if (const auto* number = node.as_floating_point()) return number->get();
   if (const auto* flag = node.as_boolean()) return flag->get();
-  Json json;
   if (const auto* array = node.as_array()) {
-    json = Json::array();
-    for (const toml::node& item : *array) json.push_back(json_of(item));
-  } else if (const auto* table = node.as_table()) {
-    json = Json::object();
-    for (const auto& [name, item] : *table) json[std::string(name.str())] = json_of(item);
+    Json items = Json::array();
+    for (const toml::node& item : *array) items.push_back(json_of(item, keeps_form));
+    return items;
   }
-  return json;
+  const auto* table = node.as_table();
+  if (table == nullptr) return Json();
+  std::vector<Json::Member> members;
+  for (const auto& [name, item] : *table)
+    members.push_back({std::string(name.str()), json_of(item, keeps_form)});
+  return Json::object(std::move(members));
 }
 
 // Returns the location of each table in a list.
@@ -209,25 +207,24 @@ void walk(const toml::table& table, const std::string& prefix, Reader& reader) {
       reader.add(key, std::nullopt, "must not be quoted: write " + key + " or [section]", at.line,
                  at.column);
     } else if (reader.is_of_type(key, KeyType::table)) {
-      reader.add_table(key, json_of(node), at.line, at.column);
+      reader.add_table(key, json_of(node, false), at.line, at.column);
     } else if (reader.is_of_type(key, KeyType::tables)) {
-      reader.add_tables(key, json_of(node), at.line, at.column, item_locations(node, reader));
+      reader.add_tables(key, json_of(node, false), at.line, at.column,
+                        item_locations(node, reader));
     } else if (const auto* inner = node.as_table();
                inner != nullptr && !reader.is_of_type(key, KeyType::map)) {
       if (inner->empty() && reader.keys.find(key) != nullptr)
         reader.add(key, std::nullopt, "must be a value, not a table", at.line, at.column);
       walk(*inner, key + ".", reader);
     } else {
-      std::string error;
-      const bool many = node.is_array() || node.is_table();
-      auto text = many ? joined(node, reader, error) : scalar(node, reader, error, false);
-      reader.add(key, std::move(text), std::move(error), at.line, at.column);
+      reader.add_value(key, json_of(node, true), at.line, at.column);
     }
   }
 }
 
 Result<std::vector<FileEntry>> read_toml(const std::string& path, const std::string& content,
                                          Reader& reader) {
+  GOAKT_CHECK(check_toml_nesting(content, path));
   try {
     const toml::table table = toml::parse(content, path);
     walk(table, "", reader);
@@ -243,49 +240,17 @@ Result<std::vector<FileEntry>> read_toml(const std::string& path, const std::str
   }
 }
 
-std::optional<std::string> scalar(const Json& json, const Reader& reader, std::string& error,
-                                  bool in_list) {
-  if (json.is_string()) {
-    return in_list ? reader.item(json.text(), error) : reader.single(json.text(), error);
-  }
-  if (json.is_number() || json.is_bool()) return json.dump();
-  error = "must be a string, a number, true or false";
-  return std::nullopt;
-}
-
-std::optional<std::string> joined(const Json& json, const Reader& reader, std::string& error) {
-  std::string all;
-  const auto append = [&](const std::string& prefix, const Json& item) {
-    const auto text = scalar(item, reader, error, true);
-    if (text) all += (all.empty() ? "" : ",") + prefix + *text;
-    return text.has_value();
-  };
-  for (const Json& item : json.items())
-    if (!append("", item)) return std::nullopt;
-  for (const auto& [name, item] : json.members())
-    if (!append(name + "=", item)) return std::nullopt;
-  return all;
-}
-
 void walk(const Json& json, const std::string& prefix, Reader& reader) {
   for (const auto& [name, value] : json.members()) {
     const std::string key = prefix + name;
-    if (reader.is_of_type(key, KeyType::table)) {
+    if (reader.is_of_type(key, KeyType::table))
       reader.add_table(key, value, 0, 0);
-      continue;
-    }
-    if (reader.is_of_type(key, KeyType::tables)) {
+    else if (reader.is_of_type(key, KeyType::tables))
       reader.add_tables(key, value, 0, 0);
-      continue;
-    }
-    if (value.is_object() && !reader.is_of_type(key, KeyType::map)) {
+    else if (value.is_object() && !reader.is_of_type(key, KeyType::map))
       walk(value, key + ".", reader);
-      continue;
-    }
-    std::string error;
-    auto text = value.is_array() || value.is_object() ? joined(value, reader, error)
-                                                      : scalar(value, reader, error, false);
-    reader.add(key, std::move(text), std::move(error), 0, 0);
+    else
+      reader.add_value(key, value, 0, 0);
   }
 }
 
@@ -298,36 +263,30 @@ Result<std::vector<FileEntry>> read_json(const std::string& path, const std::str
   return reader.take();
 }
 
-bool is_json(const std::string& path) {
-  return path.ends_with(".json");
-}
-
 }  // namespace
 
-Result<std::vector<FileEntry>> read_file(const std::string& path, const Environment& environment,
-                                         const KeyTable& table) {
-  GOAKT_TRY(const std::string content, content_of(path));
+Result<std::vector<FileEntry>> read_settings(const std::string& path,
+                                             const Environment& environment,
+                                             const KeyTable& table) {
+  GOAKT_TRY(const std::string content, read_text_file(path));
   Reader reader(path, environment, table);
-  return is_json(path) ? read_json(path, content, reader) : read_toml(path, content, reader);
+  return lower_case(path).ends_with(".json") ? read_json(path, content, reader)
+                                             : read_toml(path, content, reader);
 }
 
 std::vector<std::string> find_files(const std::string& path, const Environment& environment,
                                     const std::string& folder) {
-  std::error_code error;
   std::vector<std::string> files;
   std::string main = path;
   if (main.empty()) main = environment("GOAKTD_CONFIG").value_or("");
   const bool is_explicit = !main.empty();
-  if (!is_explicit) main = folder + "/goaktd.toml";
-  if (is_explicit || fs::exists(main, error)) files.push_back(main);
+  main = is_explicit ? resolve_path(main) : folder + "/goaktd.toml";
+  if (is_explicit || !is_missing_file(main)) files.push_back(main);
 
-  std::vector<std::string> more;
-  fs::directory_iterator entries(fs::path(main).parent_path() / "conf.d", error);
-  for (; !error && entries != fs::directory_iterator(); entries.increment(error)) {
-    const std::string entry = entries->path().string();
-    if (entry.ends_with(".toml") || is_json(entry)) more.push_back(entry);
-  }
-  std::sort(more.begin(), more.end());
+  const std::string directory = (fs::path(main).parent_path() / "conf.d").string();
+  if (is_missing_file(directory)) return files;
+  const auto more = list_directory(directory, {".toml", ".json"})
+                        .value_or(std::vector<std::string>{directory + "/"});
   files.insert(files.end(), more.begin(), more.end());
   return files;
 }

@@ -25,7 +25,17 @@ enum class KeyType : std::uint8_t {
 };
 
 // The syntax that a value of type `text` must have.
-enum class Form : std::uint8_t { any, system_name, node_name, ip, ipv4, host_port, store_id };
+enum class Form : std::uint8_t {
+  any,
+  system_name,
+  node_name,
+  ip,
+  ipv4,
+  host_port,
+  store_id,
+  path,  // may begin with "~/"; in a configuration file, it is relative to that file
+  file,  // a path that must be readable
+};
 
 // The definition of one setting of a node: its name, type, default and limits. Flags, environment
 // variables, configuration files, the help, the reference, the man page and the JSON schema are all

@@ -1,3 +1,5 @@
+#include "goakt/base/formats/plain_text.h"
+#include "goakt/base/formats/read_file.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
 #include "goakt/config/actors.h"
@@ -6,30 +8,26 @@
 #include "goakt/config/credentials.h"
 #include "goakt/config/file.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/config/paths.h"
 #include "goakt/config/settings.h"
 #include "goakt/config/tls_directory.h"
 #include "goakt/config/topology.h"
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <functional>
 #include <set>
+#include <span>
 
 namespace goakt::config {
 
 namespace {
 
-// Reads a file that contains only a value, usually a secret. A final line end is not part of it.
-std::optional<std::string> read_value_file(const std::string& path) {
-  std::ifstream in(path, std::ios::binary);
-  if (!in) return std::nullopt;
-  std::string value(64 << 10, '\0');
-  in.read(value.data(), static_cast<std::streamsize>(value.size()));
-  value.resize(static_cast<std::size_t>(in.gcount()));
-  if (value.ends_with('\n')) value.pop_back();
-  if (value.ends_with('\r')) value.pop_back();
-  return value;
+// The search for the nearest key takes time, and nobody reads more.
+constexpr std::size_t kMaxUnknownKeys = 100;
+
+bool has_items(const Key& key) {
+  return key.type == KeyType::list || key.type == KeyType::map;
 }
 
 std::string did_you_mean(const KeyTable& table, std::string_view name) {
@@ -138,9 +136,10 @@ class Loader {
     // This is no default for tls.client-ca, because remoting has no roles: a viewer could spawn.
     provide(kAdminTlsClientCa, tls_directory::kClientAuthority);
     // The configured rules come first, so that they can revoke a certificate.
-    std::string& rules = settings_.values_[kAdminTlsRoles.name()].text;
+    Settings::Value& rules = settings_.values_[kAdminTlsRoles.name()];
     for (const std::string_view role : tls_directory::kClientRoles)
-      rules += (rules.empty() ? "" : ",") + tls_directory::default_rule(role);
+      rules.items.push_back(tls_directory::default_rule(role));
+    show_items(rules);
   }
 
   // A cluster on PostgreSQL needs no setting besides the URL and its certificates.
@@ -158,8 +157,15 @@ class Loader {
       change_default(kRemotingBind, "0.0.0.0");
   }
 
-  void change_default(KeyRef key, std::string text) {
-    if (settings_.is_default(key)) settings_.values_[key.name()].text = std::move(text);
+  void change_default(KeyRef key, const std::string& text) {
+    if (settings_.is_default(key))
+      settings_.values_[key.name()] = Settings::value_of(*sources_.keys.find(key.name()), text);
+  }
+
+  static void show_items(Settings::Value& value) {
+    value.text.clear();
+    for (const std::string& item : value.items)
+      value.text.append(value.text.empty() ? "" : ",").append(item);
   }
 
   void check_consistency() {
@@ -184,39 +190,62 @@ class Loader {
       invalid_keys_.insert(std::string(key.name));
   }
 
-  void set(const Key& key, const std::string& text, Origin origin, const std::string& location,
-           const std::vector<std::string>& item_locations = {}) {
-    if (key.type == KeyType::tables) return set_actors(key, text, origin, location, item_locations);
-    if (text == kAutoValue && accepts_auto(key)) {
-      settings_.values_[std::string(key.name)] = {std::string(key.default_value)};
-      return;
+  // Returns what is wrong with the value, if anything, and otherwise resolves its paths.
+  static std::optional<std::string> prepare(const Key& key, Settings::Value& value,
+                                            const std::string& file) {
+    if (has_items(key)) show_items(value);
+    if (auto wrong = value_error(key, value.text)) return wrong;
+    if (key.type == KeyType::map && !parse_map(value.items)) return "must be name=value,name=value";
+    for (std::string& text : has_items(key) ? std::span<std::string>(value.items)
+                                            : std::span<std::string>(&value.text, 1)) {
+      auto resolved = resolve_paths(key, text, file);
+      if (!resolved) return resolved.error().message();
+      text = *std::move(resolved);
     }
-    const auto wrong = value_error(key, text);
-    if (!wrong) {
-      settings_.values_[std::string(key.name)] = {text, origin, location};
-      return;
-    }
+    if (has_items(key)) show_items(value);
+    return std::nullopt;
+  }
+
+  // `file` is the configuration file that has the entry, if any.
+  void set(const Key& key, const FileEntry& entry, Origin origin, const std::string& file = {}) {
+    if (key.type == KeyType::tables)
+      return set_actors(key, entry.text, origin, entry.location, entry.item_locations);
     const std::string name(key.name);
-    invalid_keys_.insert(name);
-    if (key.secret) {
-      errors_.push_back({location, name + " " + *wrong});
+    Settings::Value value = Settings::value_of(key, entry.text);
+    value.origin = origin;
+    value.location = entry.location;
+    if (entry.items) value.items = *entry.items;
+    const auto wrong = prepare(key, value, file);
+    if (value.text == kAutoValue && accepts_auto(key)) {
+      settings_.values_[name] = Settings::value_of(key, key.default_value);
+    } else if (!wrong) {
+      settings_.values_[name] = std::move(value);
     } else {
+      invalid_keys_.insert(name);
       const std::string prefix = origin == Origin::file ? name + ": " : std::string();
-      errors_.push_back({location, prefix + "\"" + text + "\" " + *wrong});
+      errors_.push_back(
+          {entry.location, (key.secret ? name : prefix + "\"" + value.text + "\"") + " " + *wrong});
     }
   }
 
+  void set_text(const Key& key, const std::string& text, Origin origin,
+                const std::string& location) {
+    set(key, {.key = {}, .text = text, .location = location, .error = {}}, origin);
+  }
+
   void read_settings_file(const std::string& path) {
-    auto entries = read_file(path, environment_, sources_.keys);
+    auto entries = read_settings(path, environment_, sources_.keys);
     if (!entries) {
       if (entries.error().is(ErrorCode::permission_denied)) is_denied_ = true;
       is_incomplete_ = true;
       errors_.push_back({"", entries.error().message()});
       return;
     }
+    std::size_t unknown = 0;
     for (const FileEntry& entry : *entries) {
       const Key* key = sources_.keys.find(entry.key);
       if (key == nullptr) {
+        if (++unknown > kMaxUnknownKeys) continue;
         auto& diagnostics = sources_.permissive ? settings_.warnings_ : errors_;
         diagnostics.push_back({entry.location, "unknown setting " + entry.key +
                                                    did_you_mean(sources_.keys, entry.key)});
@@ -225,7 +254,7 @@ class Loader {
         invalid_keys_.insert(entry.key);
         errors_.push_back({entry.location, entry.key + " " + entry.error});
       } else {
-        set(*key, entry.text, Origin::file, entry.location, entry.item_locations);
+        set(*key, entry, Origin::file, path);
       }
     }
   }
@@ -243,15 +272,28 @@ class Loader {
     if (text && path) {
       errors_.push_back({file_name, "conflicts with " + name + "; set only one of them"});
     } else if (text) {
-      set(key, *text, Origin::environment, name);
+      set_variable(key, *text, name);
     } else if (path) {
-      const auto value = read_value_file(*path);
-      if (value)
-        set(key, *value, Origin::environment, file_name);
-      else  // The variable may hold the secret itself by mistake.
-        errors_.push_back(
-            {file_name, "cannot read " + (key.secret ? "the file that it names" : *path)});
+      // The variable may hold the secret itself by mistake.
+      const std::string shown = key.secret ? "the file that it names" : *path;
+      const auto content = read_text_file(resolve_path(*path), shown);
+      if (!content) {
+        if (content.error().is(ErrorCode::permission_denied)) is_denied_ = true;
+        errors_.push_back({file_name, content.error().message()});
+      } else if (trimmed(*content).empty() && KeyRef(key) != kNodeZone) {
+        // Only a zone is written by a step that may find none, as in the Helm chart.
+        errors_.push_back({file_name, shown + " is empty"});
+      } else {
+        set_variable(key, std::string(trimmed(*content)), file_name);
+      }
     }
+  }
+
+  // Templates and scripts leave a variable empty if they have no value for it. That must not erase
+  // a setting of a file, except where the empty value turns a default off.
+  void set_variable(const Key& key, const std::string& text, const std::string& name) {
+    if (!text.empty() || !key.default_value.empty() || settings_.is_default(key))
+      set_text(key, text, Origin::environment, name);
   }
 
   // An unknown variable causes only a warning, because the environment is shared with other
@@ -281,10 +323,9 @@ class Loader {
     }
     // A flag for a list or a map may occur several times. Each occurrence adds items.
     const auto& before = settings_.value(*key);
-    const bool has_items =
-        key->type == KeyType::list || key->type == KeyType::map || key->type == KeyType::tables;
-    const bool adds = has_items && before.origin == Origin::flag && !before.text.empty();
-    set(*key, adds ? before.text + "," + text : text, Origin::flag, "--" + name);
+    const bool adds = (has_items(*key) || key->type == KeyType::tables) &&
+                      before.origin == Origin::flag && !before.text.empty();
+    set_text(*key, adds ? before.text + "," + text : text, Origin::flag, "--" + name);
   }
 
   Result<Settings> error() const {

@@ -232,10 +232,9 @@ GOAKT_KEY(kDiscoveryOptions, "discovery.options", map, .reload = true, .secret =
 GOAKT_KEY(kDiscoveryStaticHosts, "discovery.static.hosts", list, .reload = true,
           .cluster_only = true,
           .doc = "gossip addresses of members, for example 10.0.0.1:3322 or node-1.example:3322")
-GOAKT_KEY(kDiscoveryConsulAddress, "discovery.consul.address", text,
+GOAKT_KEY(kDiscoveryConsulAddress, "discovery.consul.address", list,
           .default_value = "127.0.0.1:8500", .reload = true, .cluster_only = true,
-          .doc = "address of the Consul agent, with https:// for TLS; several are separated by "
-                 "commas and tried in turn")
+          .doc = "addresses of Consul agents, which are tried in turn; with https:// for TLS")
 GOAKT_KEY(kDiscoveryConsulDatacenter, "discovery.consul.datacenter", text, .reload = true,
           .cluster_only = true,
           .doc = "Consul data center; the agent's if empty")
@@ -248,15 +247,15 @@ GOAKT_KEY(kDiscoveryConsulToken, "discovery.consul.token", text, .reload = true,
 GOAKT_KEY(kDiscoveryConsulTimeout, "discovery.consul.timeout", duration, .default_value = "10s",
           .reload = true, .cluster_only = true,
           .doc = "timeout of requests to Consul")
-GOAKT_KEY(kDiscoveryConsulTlsCa, "discovery.consul.tls.ca", text, .reload = true,
-          .cluster_only = true,
+GOAKT_KEY(kDiscoveryConsulTlsCa, "discovery.consul.tls.ca", text, .form = Form::file,
+          .reload = true, .cluster_only = true,
           .doc = "CA certificates that verify Consul, a PEM file; those of the operating system if "
                  "empty")
-GOAKT_KEY(kDiscoveryConsulTlsCert, "discovery.consul.tls.cert", text, .reload = true,
-          .cluster_only = true,
+GOAKT_KEY(kDiscoveryConsulTlsCert, "discovery.consul.tls.cert", text, .form = Form::file,
+          .reload = true, .cluster_only = true,
           .doc = "file of the client certificate for Consul")
-GOAKT_KEY(kDiscoveryConsulTlsKey, "discovery.consul.tls.key", text, .reload = true,
-          .cluster_only = true,
+GOAKT_KEY(kDiscoveryConsulTlsKey, "discovery.consul.tls.key", text, .form = Form::file,
+          .reload = true, .cluster_only = true,
           .doc = "private key of the client certificate, a PEM file")
 GOAKT_KEY(kDiscoveryEtcdConnection, "discovery.etcd.connection", table, .reload = true,
           .secret = true, .cluster_only = true,
@@ -265,13 +264,12 @@ GOAKT_KEY(kDiscoveryEtcdConnection, "discovery.etcd.connection", table, .reload 
 GOAKT_KEY(kDiscoveryEtcdTimeout, "discovery.etcd.timeout", duration, .default_value = "5s",
           .reload = true, .cluster_only = true,
           .doc = "timeout for connecting to etcd, and of requests to it")
-GOAKT_KEY(kDiscoveryKubernetesApiServer, "discovery.kubernetes.api-server", text, .reload = true,
+GOAKT_KEY(kDiscoveryKubernetesApiServer, "discovery.kubernetes.api-server", list, .reload = true,
           .cluster_only = true,
-          .doc = "URL of the API server, or several separated by commas; that of this pod's "
-                 "cluster if empty")
+          .doc = "URLs of the API server; that of this pod's cluster if empty")
 GOAKT_KEY(kDiscoveryKubernetesAccountFolder, "discovery.kubernetes.account-folder", text,
-          .default_value = "/var/run/secrets/kubernetes.io/serviceaccount", .reload = true,
-          .cluster_only = true,
+          .default_value = "/var/run/secrets/kubernetes.io/serviceaccount", .form = Form::path,
+          .reload = true, .cluster_only = true,
           .doc = "folder with the files token, ca.crt and namespace of the service account")
 GOAKT_KEY(kDiscoveryKubernetesNamespace, "discovery.kubernetes.namespace", text, .reload = true,
           .cluster_only = true,
@@ -375,12 +373,14 @@ GOAKT_KEY(kEtcdUsername, "etcd.username", text, .reload = true, .cluster_only = 
 GOAKT_KEY(kEtcdPassword, "etcd.password", text, .reload = true, .secret = true,
           .cluster_only = true,
           .doc = "etcd password")
-GOAKT_KEY(kEtcdTlsCa, "etcd.tls.ca", text, .reload = true, .cluster_only = true,
+GOAKT_KEY(kEtcdTlsCa, "etcd.tls.ca", text, .form = Form::file, .reload = true, .cluster_only = true,
           .doc = "CA certificates that verify etcd, a PEM file; those of the operating system if "
                  "empty")
-GOAKT_KEY(kEtcdTlsCert, "etcd.tls.cert", text, .reload = true, .cluster_only = true,
+GOAKT_KEY(kEtcdTlsCert, "etcd.tls.cert", text, .form = Form::file, .reload = true,
+          .cluster_only = true,
           .doc = "file of the client certificate for etcd")
-GOAKT_KEY(kEtcdTlsKey, "etcd.tls.key", text, .reload = true, .cluster_only = true,
+GOAKT_KEY(kEtcdTlsKey, "etcd.tls.key", text, .form = Form::file, .reload = true,
+          .cluster_only = true,
           .doc = "private key of the client certificate, a PEM file")
 
 // [nats]
@@ -393,14 +393,17 @@ GOAKT_KEY(kNatsPassword, "nats.password", text, .reload = true, .secret = true,
           .doc = "NATS password")
 GOAKT_KEY(kNatsToken, "nats.token", text, .reload = true, .secret = true, .cluster_only = true,
           .doc = "NATS token, instead of a user name")
-GOAKT_KEY(kNatsCredentials, "nats.credentials", text, .reload = true, .cluster_only = true,
+GOAKT_KEY(kNatsCredentials, "nats.credentials", text, .form = Form::file, .reload = true,
+          .cluster_only = true,
           .doc = "NATS credentials file, instead of a user name or token")
-GOAKT_KEY(kNatsTlsCa, "nats.tls.ca", text, .reload = true, .cluster_only = true,
+GOAKT_KEY(kNatsTlsCa, "nats.tls.ca", text, .form = Form::file, .reload = true, .cluster_only = true,
           .doc = "certificates of the authorities of the NATS servers, a PEM file; those of the "
                  "operating system if empty")
-GOAKT_KEY(kNatsTlsCert, "nats.tls.cert", text, .reload = true, .cluster_only = true,
+GOAKT_KEY(kNatsTlsCert, "nats.tls.cert", text, .form = Form::file, .reload = true,
+          .cluster_only = true,
           .doc = "this node's certificate for NATS, a PEM file; requires nats.tls.key")
-GOAKT_KEY(kNatsTlsKey, "nats.tls.key", text, .reload = true, .cluster_only = true,
+GOAKT_KEY(kNatsTlsKey, "nats.tls.key", text, .form = Form::file, .reload = true,
+          .cluster_only = true,
           .doc = "private key of nats.tls.cert, a PEM file")
 
 // [state]
@@ -408,7 +411,7 @@ GOAKT_KEY(kStateEngine, "state.engine", text, .default_value = "sqlite",
           .choices = "sqlite|postgres",
           .doc = "database of the durable grains; postgres is the default if state.postgres.url is "
                  "set; with neither setting, a node without durable kinds opens no database")
-GOAKT_KEY(kStateSqlitePath, "state.sqlite.path", text,
+GOAKT_KEY(kStateSqlitePath, "state.sqlite.path", text, .form = Form::path,
           .doc = "SQLite file, which all members of a cluster must share; empty: state.db in "
                  "data.dir (not allowed in a cluster)")
 GOAKT_KEY(kStatePostgresUrl, "state.postgres.url", text, .reload = true, .secret = true,
@@ -472,17 +475,17 @@ GOAKT_KEY(kReplicationDatacenterInterval, "replication.datacenter-interval", dur
           .doc = "interval at which changes are sent to the other datacenters")
 
 // [tls]
-GOAKT_KEY(kTlsDir, "tls.dir", text,
+GOAKT_KEY(kTlsDir, "tls.dir", text, .form = Form::path,
           .doc = "directory from goaktd tls issue, which provides the defaults of tls.cert, "
                  "tls.key, tls.ca and admin.tls.*")
-GOAKT_KEY(kTlsCert, "tls.cert", text, .reload = true,
+GOAKT_KEY(kTlsCert, "tls.cert", text, .form = Form::file, .reload = true,
           .doc = "certificate chain for connections between nodes, a PEM file; requires tls.key "
                  "and tls.ca")
-GOAKT_KEY(kTlsKey, "tls.key", text, .reload = true,
+GOAKT_KEY(kTlsKey, "tls.key", text, .form = Form::file, .reload = true,
           .doc = "private key of tls.cert, a PEM file")
-GOAKT_KEY(kTlsCa, "tls.ca", text, .reload = true,
+GOAKT_KEY(kTlsCa, "tls.ca", text, .form = Form::file, .reload = true,
           .doc = "certificate authorities of the nodes, a PEM file")
-GOAKT_KEY(kTlsClientCa, "tls.client-ca", text, .reload = true,
+GOAKT_KEY(kTlsClientCa, "tls.client-ca", text, .form = Form::file, .reload = true,
           .doc = "certificate authorities of clients, which can call and spawn actors but not act "
                  "as nodes, a PEM file")
 GOAKT_KEY(kTlsClientAuth, "tls.client-auth", flag, .default_value = "true", .reload = true,
@@ -492,19 +495,19 @@ GOAKT_KEY(kTlsClientAuth, "tls.client-auth", flag, .default_value = "true", .rel
 GOAKT_KEY(kAdminListen, "admin.listen", text, .default_value = "127.0.0.1:4258",
           .form = Form::host_port,
           .doc = "TCP address of the admin API; empty: disabled")
-GOAKT_KEY(kAdminSocket, "admin.socket", text, .default_value = "auto",
+GOAKT_KEY(kAdminSocket, "admin.socket", text, .default_value = "auto", .form = Form::path,
           .doc = "unix socket of the admin API, which grants the admin role; empty: disabled")
 GOAKT_KEY(kAdminLoopbackRole, "admin.loopback-role", text, .default_value = "viewer",
           .choices = "none|viewer|operator|admin", .reload = true,
           .doc = "role of callers without credentials on loopback; unless set, none once any "
                  "credentials are configured")
-GOAKT_KEY(kAdminTokenFile, "admin.token-file", text, .reload = true,
+GOAKT_KEY(kAdminTokenFile, "admin.token-file", text, .form = Form::file, .reload = true,
           .doc = "file of bearer tokens, one ROLE:NAME:SHA256 per line; see goaktd token new")
-GOAKT_KEY(kAdminTlsCert, "admin.tls.cert", text, .reload = true,
+GOAKT_KEY(kAdminTlsCert, "admin.tls.cert", text, .form = Form::file, .reload = true,
           .doc = "certificate chain of the admin API, a PEM file; requires admin.tls.key")
-GOAKT_KEY(kAdminTlsKey, "admin.tls.key", text, .reload = true,
+GOAKT_KEY(kAdminTlsKey, "admin.tls.key", text, .form = Form::file, .reload = true,
           .doc = "private key of admin.tls.cert, a PEM file")
-GOAKT_KEY(kAdminTlsClientCa, "admin.tls.client-ca", text, .reload = true,
+GOAKT_KEY(kAdminTlsClientCa, "admin.tls.client-ca", text, .form = Form::file, .reload = true,
           .doc = "certificate authorities of clients, a PEM file")
 GOAKT_KEY(kAdminTlsRoles, "admin.tls.roles", list, .reload = true,
           .doc = "roles by client certificate, the first match wins: CN=ops-*:operator")
@@ -513,12 +516,12 @@ GOAKT_KEY(kAdminJwtIssuer, "admin.jwt.issuer", text,
 GOAKT_KEY(kAdminJwtAudience, "admin.jwt.audience", text,
           .doc = "value that the claim aud of these tokens must have or contain; not "
                  "api.jwt.audience")
-GOAKT_KEY(kAdminJwtJwks, "admin.jwt.jwks", text,
+GOAKT_KEY(kAdminJwtJwks, "admin.jwt.jwks", text, .form = Form::path,
           .doc = "file or https URL of the issuer's keys, a JSON Web Key Set; empty: JWT "
                  "authentication is disabled")
 GOAKT_KEY(kAdminJwtRefresh, "admin.jwt.refresh", duration, .default_value = "5m",
           .doc = "interval at which the JSON Web Key Set is fetched again")
-GOAKT_KEY(kAdminJwtTlsCa, "admin.jwt.tls.ca", text,
+GOAKT_KEY(kAdminJwtTlsCa, "admin.jwt.tls.ca", text, .form = Form::file,
           .doc = "certificate authorities of the server of the JSON Web Key Set, a PEM file; "
                  "empty: those of the system")
 GOAKT_KEY(kAdminJwtRoles, "admin.jwt.roles", list,
@@ -531,7 +534,7 @@ GOAKT_KEY(kAdminMaxStreams, "admin.max-streams", number, .default_value = "16", 
 GOAKT_KEY(kAdminRate, "admin.rate", number, .default_value = "50", .min = 0, .max = 1'000'000,
           .doc = "rate limit: maximum requests per second of one TCP client, of which 40% may be "
                  "writes; 0: unlimited")
-GOAKT_KEY(kAdminAuditFile, "admin.audit-file", text, .reload = true,
+GOAKT_KEY(kAdminAuditFile, "admin.audit-file", text, .form = Form::path, .reload = true,
           .doc = "file that records writes and rejected requests; empty: they go to the log")
 
 // [api]
@@ -560,12 +563,12 @@ GOAKT_KEY(kApiJwtIssuer, "api.jwt.issuer", text,
           .doc = "issuer of the JSON Web Tokens of end users, as in their claim iss")
 GOAKT_KEY(kApiJwtAudience, "api.jwt.audience", text,
           .doc = "value that the claim aud of these tokens must have or contain")
-GOAKT_KEY(kApiJwtJwks, "api.jwt.jwks", text,
+GOAKT_KEY(kApiJwtJwks, "api.jwt.jwks", text, .form = Form::path,
           .doc = "file or https URL of the issuer's keys, a JSON Web Key Set; empty: end users "
                  "cannot authenticate")
 GOAKT_KEY(kApiJwtRefresh, "api.jwt.refresh", duration, .default_value = "5m",
           .doc = "interval at which the JSON Web Key Set is fetched again")
-GOAKT_KEY(kApiJwtTlsCa, "api.jwt.tls.ca", text,
+GOAKT_KEY(kApiJwtTlsCa, "api.jwt.tls.ca", text, .form = Form::file,
           .doc = "certificate authorities of the server of the JSON Web Key Set, a PEM file; "
                  "empty: those of the system")
 GOAKT_KEY(kApiJwtRate, "api.jwt.rate", number, .default_value = "100", .min = 0, .max = 1'000'000,
@@ -586,7 +589,7 @@ GOAKT_KEY(kLogLevels, "log.levels", map, .reload = true,
           .doc = "levels of individual loggers, for example cluster=debug,actor=warn")
 GOAKT_KEY(kLogFormat, "log.format", text, .default_value = "auto", .choices = "auto|text|json",
           .doc = "format of log lines; auto: text on a terminal, otherwise JSON")
-GOAKT_KEY(kLogFile, "log.file", text,
+GOAKT_KEY(kLogFile, "log.file", text, .form = Form::path,
           .doc = "log file; empty: standard error")
 GOAKT_KEY(kLogMaxSize, "log.max-size", size, .default_value = "100MiB", .min = 0,
           .max = 1'099'511'627'776,
@@ -608,7 +611,7 @@ GOAKT_KEY(kTracingHeaders, "tracing.headers", map, .secret = true,
           .doc = "HTTP headers for the collector, such as credentials")
 
 // [http-client]
-GOAKT_KEY(kHttpClientCa, "http-client.ca", text,
+GOAKT_KEY(kHttpClientCa, "http-client.ca", text, .form = Form::file,
           .doc = "certificate authorities of https services and of the collector of traces, a PEM "
                  "file; empty: those of the system")
 GOAKT_KEY(kHttpClientProxy, "http-client.proxy", text, .secret = true,
@@ -619,17 +622,18 @@ GOAKT_KEY(kHttpClientMaxBody, "http-client.max-body", size, .default_value = "1M
           .doc = "maximum size of the body of a response")
 
 // [data]
-GOAKT_KEY(kDataDir, "data.dir", text, .default_value = "auto",
+GOAKT_KEY(kDataDir, "data.dir", text, .default_value = "auto", .form = Form::path,
           .doc = "directory for persistent data; auto: $STATE_DIRECTORY, /var/lib/goaktd for root, "
                  "otherwise $XDG_STATE_HOME/goaktd")
 
 // [plugins]
 GOAKT_KEY(kPluginsDir, "plugins.dir", text, .default_value = "/usr/lib/goaktd/plugins",
+          .form = Form::path,
           .doc = "directory of plugins that are given by name")
-GOAKT_KEY(kPluginsLoad, "plugins.load", list,
+GOAKT_KEY(kPluginsLoad, "plugins.load", list, .form = Form::path,
           .doc = "plugins to load: names in plugins.dir, or paths")
 GOAKT_KEY(kPluginsProtoDir, "plugins.proto-dir", text, .default_value = "/etc/goaktd/proto",
-          .reload = true,
+          .form = Form::path, .reload = true,
           .doc = "directory of descriptor sets (*.desc, *.binpb) for messages that are not "
                  "compiled in; empty: none")
 GOAKT_KEY(kPluginsStartTimeout, "plugins.start-timeout", duration, .default_value = "5m",

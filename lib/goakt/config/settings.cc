@@ -1,5 +1,6 @@
 #include "goakt/config/settings.h"
 
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/base/formats/safe_text.h"
 #include "goakt/base/text.h"
 
@@ -32,7 +33,13 @@ std::string to_text(const std::vector<Diagnostic>& diagnostics) {
 }
 
 Settings::Settings(KeyTable table) : keys_(std::move(table)) {
-  for (const Key& key : keys_) values_[std::string(key.name)] = {std::string(key.default_value)};
+  for (const Key& key : keys_) values_[std::string(key.name)] = value_of(key, key.default_value);
+}
+
+Settings::Value Settings::value_of(const Key& key, std::string_view text) {
+  Value value{.text = std::string(text)};
+  if (key.type == KeyType::list || key.type == KeyType::map) value.items = split_list(text);
+  return value;
 }
 
 Result<Settings> Settings::load(const KeyValues& flags, const Environment& environment) {
@@ -78,11 +85,11 @@ std::chrono::milliseconds Settings::get(DurationKey key) const {
 }
 
 std::vector<std::string> Settings::get(TypedKey<KeyType::list> key) const {
-  return parse_list(value(key).text);
+  return value(key).items;
 }
 
 std::vector<std::pair<std::string, std::string>> Settings::get(TypedKey<KeyType::map> key) const {
-  return parse_map(value(key).text).value_or(std::vector<std::pair<std::string, std::string>>());
+  return parse_map(value(key).items).value_or(std::vector<std::pair<std::string, std::string>>());
 }
 
 Origin Settings::origin(KeyRef key) const {

@@ -141,7 +141,11 @@ class GOAKT_API Settings {
     std::string text;
     Origin origin = Origin::default_value;
     std::string location = {};
+    std::vector<std::string> items = {};  // of a list or a map; `text` then only shows them
   };
+
+  // Returns the value for a text in the syntax of flags.
+  static Value value_of(const Key& key, std::string_view text);
 
   const Value& value(KeyRef key) const;
 

@@ -1,5 +1,6 @@
 #include "goakt/config/values.h"
 
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
@@ -61,6 +62,8 @@ std::optional<std::string> text_error(const Key& key, const std::string& text) {
         return std::nullopt;
       return "must be auto, any, or the id that goaktctl state status shows";
     case Form::any:
+    case Form::path:
+    case Form::file:
       return std::nullopt;
   }
   return std::nullopt;
@@ -78,6 +81,7 @@ std::optional<std::string> range_error(const Key& key, std::optional<std::int64_
 std::optional<std::string> value_error(const Key& key, const std::string& text) {
   if (text.empty() && key.default_value.empty()) return std::nullopt;
   if (text.find('\0') != std::string::npos) return "must not contain a zero byte";
+  if (!is_plain_text(text)) return "must be UTF-8 text";
   if (key.type == KeyType::text) return text_error(key, text);
   if (!key.choices.empty() && is_choice(key, text)) return std::nullopt;
   std::chrono::milliseconds duration{};
@@ -106,12 +110,10 @@ std::optional<std::string> value_error(const Key& key, const std::string& text) 
       if (text == "true" || text == "false") return std::nullopt;
       return "must be true or false";
     case KeyType::list:
+    case KeyType::map:
     case KeyType::table:
     case KeyType::tables:  // See actors.h.
       return std::nullopt;
-    case KeyType::map:
-      if (parse_map(text)) return std::nullopt;
-      return "must be name=value,name=value";
   }
   return std::nullopt;
 }
@@ -148,22 +150,13 @@ std::string real_text(double value) {
   return {text, std::to_chars(text, std::end(text), value, std::chars_format::fixed).ptr};
 }
 
-std::vector<std::string> parse_list(std::string_view text) {
-  std::vector<std::string> items;
-  while (!text.empty()) {
-    const auto comma = text.find(',');
-    if (comma != 0) items.emplace_back(text.substr(0, comma));
-    text.remove_prefix(comma == std::string_view::npos ? text.size() : comma + 1);
-  }
-  return items;
-}
-
-std::optional<std::vector<std::pair<std::string, std::string>>> parse_map(std::string_view text) {
+std::optional<std::vector<std::pair<std::string, std::string>>> parse_map(
+    const std::vector<std::string>& items) {
   std::vector<std::pair<std::string, std::string>> map;
-  for (const std::string& item : parse_list(text)) {
+  for (const std::string_view item : items) {
     const auto equals = item.find('=');
-    if (equals == std::string::npos || equals == 0) return std::nullopt;
-    map.emplace_back(item.substr(0, equals), item.substr(equals + 1));
+    if (equals == std::string_view::npos || equals == 0) return std::nullopt;
+    map.emplace_back(trimmed(item.substr(0, equals)), trimmed(item.substr(equals + 1)));
   }
   return map;
 }

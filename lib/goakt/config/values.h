@@ -18,7 +18,7 @@ namespace goakt::config {
 using Environment = std::function<std::optional<std::string>(const std::string&)>;
 
 // Returns what is wrong with a value of that key, for example "must be true or false", or nothing
-// if it is valid.
+// if it is valid. Does not check the items of a list or a map.
 GOAKT_API std::optional<std::string> value_error(const Key& key, const std::string& text);
 
 // Returns true for an IPv4 address, and for an IPv6 address without brackets.
@@ -28,11 +28,9 @@ GOAKT_API std::optional<std::int64_t> parse_whole_number(std::string_view text);
 GOAKT_API std::optional<std::int64_t> parse_size(std::string_view text);
 // Returns the shortest decimal number, without an exponent, that is read as that value.
 GOAKT_API std::string real_text(double value);
-// Splits "a,b". Skips empty items.
-GOAKT_API std::vector<std::string> parse_list(std::string_view text);
-// Splits "a=1,b=2". Returns nothing if an item has no name or no '='.
+// Splits the items "a=1" and "b = 2". Returns nothing if one has no name or no '='.
 GOAKT_API std::optional<std::vector<std::pair<std::string, std::string>>> parse_map(
-    std::string_view text);
+    const std::vector<std::string>& items);
 // Splits the choices of a key, "a|b|c".
 GOAKT_API std::vector<std::string> choices_of(const Key& key);
 

@@ -1,5 +1,7 @@
 #include "goakt/net/tls.h"
 
+#include "goakt/base/formats/pem.h"
+#include "goakt/base/formats/read_file.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/net/internal/tls_state.h"
@@ -8,11 +10,7 @@
 #include <openssl/pem.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
 #include <ctime>
-#include <fstream>
-#include <iterator>
 #include <utility>
 
 namespace goakt::net {
@@ -249,27 +247,25 @@ class TlsLoader {
       add_warning(Source::certificate, options_.certificate, "the certificate " + *problem);
   }
 
-  // Returns null, and adds a problem, if the file cannot be read.
-  TlsPtr<BIO> open_pem(Source source, const std::string& file) {
-    std::string text = file;
-    if (!file.starts_with("-----BEGIN")) {
-      std::ifstream in(file, std::ios::binary);
-      text.assign(std::istreambuf_iterator<char>(in), std::istreambuf_iterator<char>());
-      if (!in.is_open() || in.bad()) {
-        add_problem(source, file, std::strerror(errno));
-        return nullptr;
-      }
+  // Returns an empty value, and adds a problem, if the file cannot be used.
+  template <class T>
+  T load_pem(Source source, const std::string& file, Result<T> (*parse)(std::string_view)) {
+    const Result<std::string> text =
+        file.starts_with("-----BEGIN") ? Result<std::string>(file) : read_file(file);
+    if (!text) {
+      add_problem(source, "", text.error().message());
+      return T();
     }
-    TlsPtr<BIO> bio(BIO_new(BIO_s_mem()));
-    BIO_write(bio.get(), text.data(), static_cast<int>(text.size()));
-    return bio;
+    Result<T> parsed = parse(*text);
+    if (parsed) return *std::move(parsed);
+    add_problem(source, file, parsed.error().message());
+    return T();
   }
 
   void load_certificate() {
-    const TlsPtr<BIO> chain = open_pem(Source::certificate, options_.certificate);
-    if (!chain) return;
-    while (X509* const read = PEM_read_bio_X509(chain.get(), nullptr, nullptr, nullptr)) {
-      const TlsPtr<X509> certificate(read);
+    for (const pem::Certificate& certificate :
+         load_pem(Source::certificate, options_.certificate, pem::parse_certificates)) {
+      X509* const read = certificate.get();
       const bool is_used = has_certificate_ ? SSL_CTX_add1_chain_cert(context_, read) == 1
                                             : SSL_CTX_use_certificate(context_, read) == 1;
       if (!is_used)
@@ -277,22 +273,16 @@ class TlsLoader {
       has_certificate_ = true;
       check_validity(read);
     }
-    ERR_clear_error();  // OpenSSL reports the end of the text as an error
-    if (!has_certificate_)
-      add_problem(Source::certificate, options_.certificate, "contains no certificate");
   }
 
   void load_key() {
-    const TlsPtr<BIO> text = open_pem(Source::key, options_.key);
-    if (!text) return;
-    const TlsPtr<EVP_PKEY> key(PEM_read_bio_PrivateKey(text.get(), nullptr, nullptr, nullptr));
-    const bool is_used = key && SSL_CTX_use_PrivateKey(context_, key.get()) == 1 &&
-                         (!has_certificate_ || SSL_CTX_check_private_key(context_) == 1);
-    if (is_used) return;
+    const pem::PrivateKey key = load_pem(Source::key, options_.key, pem::parse_private_key);
+    if (!key || (SSL_CTX_use_PrivateKey(context_, key.get()) == 1 &&
+                 (!has_certificate_ || SSL_CTX_check_private_key(context_) == 1)))
+      return;
     ERR_clear_error();
     add_problem(Source::key, options_.key,
-                key ? "does not belong to the certificate " + options_.certificate
-                    : "contains no private key, or an encrypted one");
+                "does not belong to the certificate " + options_.certificate);
   }
 
   // Returns true if `authorities_` has this authority, or has signed it.
@@ -317,10 +307,9 @@ class TlsLoader {
   }
 
   void load_authorities(Source source, const std::string& file) {
-    const TlsPtr<BIO> text = open_pem(source, file);
-    if (!text) return;
     std::vector<const X509*> loaded;
-    while (X509* const read = PEM_read_bio_X509(text.get(), nullptr, nullptr, nullptr)) {
+    for (pem::Certificate& certificate : load_pem(source, file, pem::parse_certificates)) {
+      X509* const read = certificate.release();
       loaded.push_back(state_->authorities.emplace_back(read).get());
       if (source == Source::authorities)
         X509_STORE_add_cert(authorities_.get(), read);
@@ -330,7 +319,6 @@ class TlsLoader {
       if (is_server_) SSL_CTX_add_client_CA(context_, read);
     }
     ERR_clear_error();
-    if (loaded.empty()) add_problem(source, file, "contains no certificate");
     for (const X509* const authority : in_use(loaded)) {
       const auto expiry = state_->expiry_of(authority);
       state_->authority_expiry = std::min(state_->authority_expiry.value_or(expiry), expiry);

@@ -1,6 +1,7 @@
 #include "goakt/node/crash_log_store.h"
 
 #include "goakt/base/async/completion.h"
+#include "goakt/base/formats/read_file.h"
 #include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/names/io/crash_check.h"
 #include "goakt/cluster/store/keys.h"
@@ -10,9 +11,9 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <filesystem>
 #include <fstream>
-#include <sstream>
 #include <system_error>
 #include <vector>
 
@@ -25,9 +26,7 @@ WallTime wall_time() {
 }
 
 std::string read_crash_file(const std::string& path) {
-  std::ostringstream text;
-  if (const std::ifstream file(path); file) text << file.rdbuf();
-  return text.str();
+  return read_file(path, SIZE_MAX).value_or("");
 }
 
 // The file has to outlast the process, not the machine, so it is not synchronized.

@@ -1,11 +1,12 @@
 #include "goakt/node/known_store.h"
 
+#include "goakt/base/formats/plain_text.h"
+#include "goakt/base/formats/read_file.h"
 #include "goakt/base/replace_file.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/topology.h"
 
-#include <fstream>
 #include <system_error>
 #include <utility>
 
@@ -32,9 +33,7 @@ std::filesystem::path file_of_store_id(const config::Settings& settings) {
 }
 
 Uuid read_store_id(const std::filesystem::path& file) {
-  std::string text;
-  std::ifstream(file) >> text;
-  return Uuid::parse(text).value_or(Uuid());
+  return Uuid::parse(trimmed(read_text_file(file).value_or(""))).value_or(Uuid());
 }
 
 }  // namespace
@@ -63,16 +62,15 @@ Status KnownStore::accept(Uuid store) {
 
 void KnownStore::remember(Uuid store) {
   if (file_.empty() || (!relies_on_memory_ && store != id())) return;
-  std::error_code ignored;  // replace_file() reports a directory that is missing.
   // A store inside data.dir cannot be confused with another, and deleting it means a new start.
   if (is_in_data_directory_) {
+    std::error_code ignored;
     std::filesystem::remove(file_, ignored);
     return;
   }
   id_.set(store);
   if (read_store_id(file_) == store) return;
-  std::filesystem::create_directories(file_.parent_path(), ignored);
-  if (const Status written = replace_file(file_, store.to_string() + "\n");
+  if (const Status written = replace_data_file(file_, store.to_string() + "\n");
       !written && relies_on_memory_)
     log_.warn("the node cannot remember its store; make data.dir writable, or set state.store-id",
               {{"store", store.to_string()}, {"error", written.error().message()}});

@@ -1,5 +1,6 @@
 #include "goakt/node/marks_keeper.h"
 
+#include "goakt/base/formats/read_file.h"
 #include "goakt/base/replace_file.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
@@ -11,9 +12,7 @@
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
-#include <fstream>
 #include <functional>
-#include <sstream>
 #include <system_error>
 #include <utility>
 
@@ -44,9 +43,8 @@ void json_fields(json_struct::Is<MarksFile> auto& file, auto field) {
 
 storage::KeptMarks read_marks(const std::string& directory, const Logger& log, Uuid store) {
   const std::string path = file_of_marks(directory, store);
-  std::ostringstream text;
-  text << std::ifstream(path).rdbuf();
-  const auto file = json_struct::parse<MarksFile>(text.str(), json_struct::MissingKeys::are_errors);
+  const auto file = json_struct::parse<MarksFile>(read_text_file(path).value_or(""),
+                                                  json_struct::MissingKeys::are_errors);
   if (!file) {
     if (std::error_code ignored; std::filesystem::exists(path, ignored))
       log.warn("the marks in data.dir cannot be read, so this node starts like a new machine",
@@ -95,7 +93,8 @@ Duration MarksKeeper::step() {
 bool MarksKeeper::write() {
   const storage::Marks marks = known_.marks();
   if (marks == written_) return false;
-  std::error_code ignored;  // replace_file() reports a directory that is missing.
+  // The content has the identity of the directory, so replace_data_file() would create it too late.
+  std::error_code ignored;
   std::filesystem::create_directories(directory_, ignored);
   const MarksFile file{marks, storage::identity_of_file(directory_)};
   const Status done =

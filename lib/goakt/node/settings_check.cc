@@ -2,6 +2,8 @@
 
 #include "goakt/actor/system.h"
 #include "goakt/base/clock.h"
+#include "goakt/base/formats/pem.h"
+#include "goakt/base/formats/read_file.h"
 #include "goakt/base/host_port.h"
 #include "goakt/config/etcd.h"
 #include "goakt/config/node_keys.h"
@@ -20,11 +22,11 @@
 
 #include <chrono>
 #include <cstdint>
+#include <filesystem>
 #include <limits>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <unistd.h>
 #include <utility>
 
 namespace goakt::node {
@@ -70,6 +72,42 @@ Status check_dispatchers(const config::Settings& settings) {
   return {};
 }
 
+// Libraries open these files themselves, again and again, and say little about what is wrong.
+Status check_file_of_client(const std::string& path, bool is_key) {
+  if (path.empty() || !read_file(path)) return {};  // config::Settings reports that.
+  if (std::error_code ignored; std::filesystem::is_fifo(path, ignored))
+    return fail(ErrorCode::invalid_argument,
+                path + ": must not be a pipe, because each connection reads it");
+  if (is_key) {
+    GOAKT_CHECK(pem::read_private_key(path));
+  } else {
+    GOAKT_CHECK(pem::read_certificates(path));
+  }
+  return {};
+}
+
+void check_files_of_clients(const config::Settings& settings,
+                            std::vector<config::Diagnostic>& findings) {
+  using namespace config;
+  const auto check = [&](config::KeyRef key, const std::string& path, bool is_key) {
+    if (const Status valid = check_file_of_client(path, is_key); !valid)
+      findings.push_back(settings.diagnostic(key, valid.error().message()));
+  };
+  for (const auto key :
+       {kHttpClientCa, kAdminJwtTlsCa, kApiJwtTlsCa, kDiscoveryConsulTlsCa, kDiscoveryConsulTlsCert,
+        kEtcdTlsCa, kEtcdTlsCert, kNatsTlsCa, kNatsTlsCert})
+    check(key, settings.get(key), false);
+  for (const auto key : {kDiscoveryConsulTlsKey, kEtcdTlsKey, kNatsTlsKey})
+    check(key, settings.get(key), true);
+  for (const auto key : {kDiscoveryEtcdConnection, kDatacenterEtcdConnection}) {
+    if (settings.text(key).empty()) continue;
+    const config::EtcdConnection etcd = config::etcd_connection(settings, key);
+    check(key, etcd.ca_file, false);
+    check(key, etcd.cert_file, false);
+    check(key, etcd.key_file, true);
+  }
+}
+
 }  // namespace
 
 std::vector<config::Diagnostic> check_settings(const config::Settings& settings) {
@@ -78,9 +116,7 @@ std::vector<config::Diagnostic> check_settings(const config::Settings& settings)
     if (const auto collector = telemetry::parse_collector_url(url); !collector)
       findings.push_back(
           settings.diagnostic(config::kTracingEndpoint, collector.error().message()));
-  if (const std::string& file = settings.get(config::kHttpClientCa);
-      !file.empty() && ::access(file.c_str(), R_OK) != 0)
-    findings.push_back(settings.diagnostic(config::kHttpClientCa, "cannot read " + file));
+  check_files_of_clients(settings, findings);
   if (const auto proxy = http::Proxy::parse(settings.get(config::kHttpClientProxy)); !proxy)
     findings.push_back(settings.diagnostic(config::kHttpClientProxy, proxy.error().message()));
   if (const Status valid = check_dispatchers(settings); !valid)
@@ -90,7 +126,7 @@ std::vector<config::Diagnostic> check_settings(const config::Settings& settings)
     for (const net::TlsProblem& problem : net::TlsContext::server_problems(tls_options(settings))) {
       const config::TextKey key = key_of(problem.source);
       // Missing and unreadable files are reported by config::Settings.
-      if (::access(settings.text(key).c_str(), R_OK) == 0)
+      if (read_file(settings.text(key)))
         findings.push_back(settings.diagnostic(key, problem.file + ": " + problem.reason));
     }
     // Such a node could take the store, and would then lock out all proper ones.

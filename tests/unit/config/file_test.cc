@@ -1,5 +1,6 @@
 #include "goakt/config/file.h"
 
+#include "goakt/base/formats/read_file.h"
 #include "goakt/config/auto_values.h"
 #include "goakt/config/documents.h"
 #include "goakt/config/etcd.h"
@@ -16,6 +17,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <random>
 #include <sstream>
 #include <unistd.h>
 
@@ -151,7 +153,7 @@ level2 = 2
   const std::string text = problems_of({.environment = with({}), .files = {path}});
   has(text, path + ":2:1: unknown setting system.nmae; did you mean system.name?");
   has(text, path + ":3:1: system.blocking-threads: \"many\" must be a whole number from 1 to");
-  has(text, path + ":4:1: system.ask-timeout: \"1,2\" must be a duration");
+  has(text, path + ":4:1: system.ask-timeout must be a single value, not a list");
   has(text, path + ":7:1: admin.tls.cert must not be quoted");
   has(text, path + ":9:1: log.level: \"inf\" must be one of");
   has(text, "did you mean info?");
@@ -163,8 +165,8 @@ level2 = 2
   has(problems_of({.files = {folder.write("syntax.json", "{\"a\": }")}}), "syntax.json: ");
   has(problems_of({.files = {folder.write("deep.json", std::string(100000, '['))}}),
       "nested deeper than 500 levels");
-  has(problems_of({.files = {folder.path() + "/none.toml"}}), "cannot be read");
-  has(problems_of({.files = {folder.path()}}), "is a directory");
+  has(problems_of({.files = {folder.path() + "/none.toml"}}), "cannot read");
+  has(problems_of({.files = {folder.path()}}), "Is a directory");
 }
 
 TEST_CASE("an unknown key in a file is a warning in permissive mode") {
@@ -288,7 +290,7 @@ TEST_CASE("combinations of values that are invalid are reported with their locat
   CHECK(as_member("discovery.static.hosts", "10.0.0.1:3322,[fd00::1]:3322,node-1:3322") == "none");
   has(errors_of({{"log.levels", "admin=loud"}}), "\"loud\" of admin must be one of");
   has(errors_of({{"admin.tls.cert", "/dev/null"}}), "requires admin.tls.key");
-  has(errors_of({{"admin.token-file", "/nowhere/tokens"}}), "cannot be read");
+  has(errors_of({{"admin.token-file", "/nowhere/tokens"}}), "cannot read");
   CHECK(errors_of({{"remoting.port", "0"}, {"remoting.enabled", "auto"}}) == "none");
 }
 
@@ -421,7 +423,8 @@ TEST_CASE("printed settings lead to the same values, decisions and warnings") {
     Sources printed{.files = {folder.write("shown.toml", settings_as_toml(*settings))},
                     .check_files = false};
     // The URL is a secret, so it is not printed.
-    printed.flags.emplace_back(url.first, settings->get(kStatePostgresUrl));
+    if (!settings->is_default(kStatePostgresUrl))
+      printed.flags.emplace_back(url.first, settings->get(kStatePostgresUrl));
     const auto again = Settings::load(printed);
     if (!again) FAIL(again.error().message());
     CHECK(behaviour(*again) == behaviour(*settings));
@@ -473,7 +476,7 @@ TEST_CASE("errors in a table for another etcd do not show its values") {
   check(R"({"endpoints": ["http://a:s3cret@far:1"]})", "must not contain credentials");
   check(R"({"endpoints": ["far:1"], "passwort": "s3cret"})", "has no key passwort");
   check(R"({"endpoints": ["far:1"], "tls": {"cert": "/dev/null"}})", "both tls.cert and tls.key");
-  check(R"({"endpoints": ["far:1"], "tls": {"ca": "/nowhere"}})", "cannot be read");
+  check(R"({"endpoints": ["far:1"], "tls": {"ca": "/nowhere"}})", "cannot read");
 }
 
 TEST_CASE("a reload does not send the password of another etcd to that of the store") {
@@ -496,6 +499,133 @@ TEST_CASE("a reload does not send the password of another etcd to that of the st
   CHECK(password_after_reload("etcd", "near:2379") == "new");
   CHECK(password_after_reload("etcd", "far:2379") == "old");
   CHECK(password_after_reload("map", "far:2379") == "new");
+}
+
+TEST_CASE("every list and map ignores the white space around its items") {
+  for (const Key& key : keys()) {
+    if (key.type != KeyType::list && key.type != KeyType::map) continue;
+    CAPTURE(key.name);
+    std::set<std::string, std::less<>> invalid;
+    const auto settings = Settings::load_valid(
+        Sources{.flags = {{std::string(key.name), " a=1 ,\tb=2\r\nc=3,"}}}, invalid);
+    REQUIRE(settings);
+    CHECK(settings->text(key) == "a=1,b=2,c=3");
+  }
+}
+
+TEST_CASE("the items of a list in a file may have commas, and a single value is no list") {
+  const Folder folder;
+  const auto settings = Settings::load(Sources{.files = {folder.write("a.toml", R"(
+admin.jwt.roles = ["groups=CN=ops,OU=teams:operator", "groups=x:viewer"]
+tracing.headers = {Accept = "a, b"}
+)")}});
+  if (!settings) FAIL(settings.error().message());
+  CHECK(settings->get(kAdminJwtRoles) ==
+        std::vector<std::string>{"groups=CN=ops,OU=teams:operator", "groups=x:viewer"});
+  CHECK(settings->get(kTracingHeaders) == Settings::KeyValues{{"Accept", "a, b"}});
+  has(problems_of({.files = {folder.write("b.toml", R"(data.dir = ["a", "b"])")}}),
+      "must be a single value");
+  has(problems_of({.files = {folder.write("c.toml", R"(cluster.roles = ["a,b"])")}}),
+      "must not have a comma");
+}
+
+TEST_CASE("a number stands for text only if it keeps its form") {
+  const Folder folder;
+  for (const std::string line :
+       {"cluster.app-version = 1.10", "etcd.password = 0x10", "node.name = 1_000",
+        "cluster.roles = [1e3]", "datacenter.labels = {v = 2.0}"})
+    has(problems_of({.files = {folder.write("a.toml", line)}}), "write it in quotes");
+  has(problems_of({.files = {folder.write("a.json", R"({"cluster": {"app-version": 1.10}})")}}),
+      "write it in quotes");
+  const auto settings = Settings::load(Sources{
+      .files = {folder.write("b.toml", "node.name = 10\nsystem.eviction.limit = 1_000\n")}});
+  if (!settings) FAIL(settings.error().message());
+  CHECK(settings->get(kNodeName) == "10");
+  CHECK(settings->text(*find_key("system.eviction.limit")) == "1000");
+}
+
+TEST_CASE(
+    "every path in a file is relative to the main file, and may begin at the home directory") {
+  const Folder folder;
+  for (const Key& key : keys()) {
+    if (key.form != Form::path && key.form != Form::file) continue;
+    CAPTURE(key.name);
+    const auto value_in = [&](const std::string& file, const std::string& path) {
+      std::set<std::string, std::less<>> invalid;
+      const std::string written = folder.write(file, std::string(key.name) + " = '" + path + "'");
+      return Settings::load_valid(Sources{.files = {written}}, invalid).value().text(key);
+    };
+    CHECK(value_in("a.toml", "x/y") == folder.path() + "/x/y");
+    CHECK(value_in("conf.d/a.toml", "x/y") == folder.path() + "/x/y");
+    CHECK(value_in("a.toml", "~/y") == home_directory() + "/y");
+  }
+}
+
+TEST_CASE("a file with a value loses its byte order mark and blank lines, and must have a value") {
+  const Folder folder;
+  const auto sources = [](const std::string& path) {
+    return Sources{.environment = with({{"GOAKTD_STATE_POSTGRES_URL_FILE", path}})};
+  };
+  const auto settings = Settings::load(sources(folder.write("url", "\uFEFFhost=db \r\n\r\n")));
+  REQUIRE(settings);
+  CHECK(settings->get(kStatePostgresUrl) == "host=db");
+  has(problems_of(sources(folder.path())), "Is a directory");
+  has(problems_of(sources(folder.write("empty", "\n"))), "is empty");
+  has(problems_of(sources("/dev/zero")), "larger than 4 MiB");
+  has(problems_of(sources(folder.write("latin", "caf\xE9"))), "not UTF-8");
+}
+
+TEST_CASE("an empty variable neither erases the URL of the database nor selects SQLite") {
+  const Folder folder;
+  const auto empty = with({{"GOAKTD_STATE_POSTGRES_URL", ""}, {"URL", ""}});
+  const auto settings = Settings::load(Sources{
+      .environment = empty, .files = {folder.write("a.toml", "state.postgres.url = 'host=db'")}});
+  REQUIRE(settings);
+  CHECK(settings->get(kStateEngine) == "postgres");
+  has(problems_of({.environment = empty}), "is empty; to use SQLite");
+  has(problems_of({.environment = empty,
+                   .files = {folder.write("b.toml", "state.postgres.url = '${URL}'")}}),
+      "a variable that is empty");
+}
+
+TEST_CASE("a conf.d that cannot be listed is an error") {
+  const Folder folder;
+  const std::string main = folder.write("goaktd.toml", "");
+  std::filesystem::create_directory_symlink("unmounted", folder.path() + "/conf.d");
+  has(problems_of({.files = find_files(main, with({}), "/nowhere")}),
+      "cannot read " + folder.path() + "/conf.d");
+}
+
+TEST_CASE("the nesting of TOML is limited, but dots in strings and comments do not count") {
+  const Folder folder;
+  const std::string dots(100, '.');
+  for (const std::string part : {"a.", "'='.", "\"#\\\"\" . "}) {
+    std::string key;
+    for (int i = 0; i < 50'000; ++i) key += part;
+    has(problems_of({.files = {folder.write("a.toml", "\n" + key + "a = 1")}}),
+        "a.toml:2: nested deeper than 32 levels");
+  }
+  CHECK(problems_of({.files = {folder.write("b.toml", "# it's" + dots + "\netcd.password = '''a'" +
+                                                          dots + "''''\nnats.token = \"\\\"" +
+                                                          dots + "\"")}}) == "none");
+}
+
+TEST_CASE("any text that is printed as a setting is read back") {
+  const Folder folder;
+  const std::vector<std::string> pieces = {
+      "a",  "\"", "'", "\\", "$",      "${x}",   "\x7F",   "\x01",   "\t",        "\n",
+      "\r", "#",  ".", " ",  "\u00E9", "\u0085", "\u2028", "\uFFFF", "\U0001F600"};
+  std::mt19937 random(1);
+  for (int round = 0; round < 100; ++round) {
+    std::string text;
+    for (int i = 0; i < 8; ++i) text += pieces[random() % pieces.size()];
+    const auto settings = Settings::load(Sources{.flags = {{"tracing.service-name", text}}});
+    REQUIRE(settings);
+    const auto again = Settings::load(Sources{
+        .files = {folder.write("a.toml", settings_as_toml(*settings, {.omit_defaults = true}))}});
+    if (!again) FAIL(again.error().message());
+    CHECK(again->get(kTracingServiceName) == text);
+  }
 }
 
 TEST_CASE("the reference and the packaged file are up to date") {

@@ -1,5 +1,6 @@
 #include "goakt/node/internal/cluster_size_file.h"
 
+#include "goakt/base/formats/read_file.h"
 #include "goakt/base/replace_file.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
@@ -7,9 +8,8 @@
 
 #include <chrono>
 #include <filesystem>
-#include <fstream>
+#include <sstream>
 #include <string>
-#include <system_error>
 #include <utility>
 
 namespace goakt::node {
@@ -35,9 +35,7 @@ struct ClusterSizeFile {
 
   void write(std::size_t members) {
     if (std::exchange(size, members) == members) return;
-    std::error_code ignored;  // replace_file() reports a directory that is missing.
-    std::filesystem::create_directories(path.parent_path(), ignored);
-    if (const Status written = replace_file(path, std::to_string(members) + "\n"); !written)
+    if (const Status written = replace_data_file(path, std::to_string(members) + "\n"); !written)
       log.log(LogLevel::warn,
               "the size of the cluster was not saved in data.dir; after a restart, this node "
               "relies on discovery alone",
@@ -62,7 +60,8 @@ void update_cluster_size(const std::shared_ptr<ClusterSizeFile>& file) {
 
 std::size_t read_cluster_size(const config::Settings& settings) {
   std::size_t size = 0;
-  return std::ifstream(cluster_size_path(settings)) >> size ? size : 1;
+  return std::istringstream(read_text_file(cluster_size_path(settings)).value_or("")) >> size ? size
+                                                                                              : 1;
 }
 
 void keep_cluster_size(const config::Settings& settings,

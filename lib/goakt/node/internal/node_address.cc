@@ -21,8 +21,8 @@ namespace {
 std::vector<std::string> servers_of(const config::Settings& settings, const std::string& service,
                                     config::TypedKey<config::KeyType::table> etcd_table) {
   if (service == "etcd") return config::etcd_connection(settings, etcd_table).endpoints;
-  if (service == "consul") return config::parse_list(settings.get(config::kDiscoveryConsulAddress));
-  if (service == "kubernetes") return {settings.get(config::kDiscoveryKubernetesApiServer)};
+  if (service == "consul") return settings.get(config::kDiscoveryConsulAddress);
+  if (service == "kubernetes") return settings.get(config::kDiscoveryKubernetesApiServer);
   if (service == "dns") return {settings.get(config::kDiscoveryDnsServer)};
   if (service == "nats") return settings.get(config::kNatsServers);
   return {};

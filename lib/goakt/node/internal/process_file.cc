@@ -1,7 +1,10 @@
 #include "goakt/node/internal/process_file.h"
 
+#include "goakt/base/formats/read_file.h"
+
 #include <fcntl.h>
 #include <fstream>
+#include <sstream>
 #include <string>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -31,7 +34,7 @@ ProcessFile::ProcessFile(const std::filesystem::path& path, cluster::ProcessKey 
   if (descriptor_ < 0 || ::flock(descriptor_, LOCK_EX | LOCK_NB) != 0) return;
   const std::string scope = scope_of_lock(descriptor_);
   std::string former_scope;
-  std::ifstream(path) >> predecessor_ >> former_scope;
+  std::istringstream(read_text_file(path).value_or("")) >> predecessor_ >> former_scope;
   if (former_scope != scope) predecessor_ = 0;
   std::ofstream(path) << self << ' ' << scope << '\n';
 }

@@ -3,11 +3,13 @@
 #include "goakt/actor/message/trace_parent.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/formats/percent_encoding.h"
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/base/text.h"
 #include "goakt/durable/activities/activity.h"
 #include "goakt/durable/activities/activity_kind.h"
 #include "goakt/durable/activities/error_marks.h"
 #include "goakt/durable/activities/open_http_request.h"
+#include "goakt/net/http/client/message.h"
 #include "goakt/plugin/http_client/internal/details.h"
 #include "goakt/plugin/http_client/internal/redirect.h"
 #include "goakt/plugin/http_client/internal/transfer.h"
@@ -99,12 +101,9 @@ Result<HttpResponse> after_acceptance(Result<HttpResponse> response) {
 }
 
 Status read_json_response(const HttpResponse& response, google::protobuf::Message& reply) {
-  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
   GOAKT_CHECK(response.check_status());
   if (reply.GetDescriptor()->field_count() == 0) return {};
-  std::string_view json = response.body;
-  if (json.starts_with(kByteOrderMark)) json.remove_prefix(kByteOrderMark.size());
-  return schema::parse_json_response(json, reply);
+  return schema::parse_json_response(without_byte_order_mark(response.body), reply);
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "goakt/server/admin/settings_check.h"
 
+#include "goakt/base/formats/read_file.h"
 #include "goakt/base/host_port.h"
 #include "goakt/config/auto_values.h"
 #include "goakt/config/node_keys.h"
@@ -59,9 +60,15 @@ class Checks {
   bool check_tokens() {
     const std::string& file = settings_.get(config::kAdminTokenFile);
     if (file.empty()) return false;
-    if (::access(file.c_str(), R_OK) != 0) return true;  // reported by config::Settings
+    const auto bytes = read_file(file);
+    if (!bytes) return true;  // reported by config::Settings
+    const auto text = decode_file(*bytes, file);
+    if (!text) {
+      report(config::kAdminTokenFile, text.error().message());
+      return true;
+    }
     std::vector<std::string> problems;
-    const auto tokens = scan_tokens(file, problems);
+    const auto tokens = scan_tokens(*text, file, problems);
     for (std::size_t i = 0; i < std::min(problems.size(), kMaxTokenProblems); ++i)
       report(config::kAdminTokenFile, problems[i]);
     if (problems.size() > kMaxTokenProblems) {
@@ -99,7 +106,7 @@ class Checks {
     // Missing and unreadable files are reported by config::Settings.
     if (!has_certificate || settings_.get(config::kAdminTlsKey).empty()) return has_certificate;
     for (const auto& [key, text] : tls_problems(settings_))
-      if (::access(settings_.text(key).c_str(), R_OK) == 0) report(key, text);
+      if (read_file(settings_.text(key))) report(key, text);
     return true;
   }
 

@@ -15,7 +15,7 @@
 
 #include <algorithm>
 #include <functional>
-#include <sstream>
+#include <map>
 #include <string_view>
 
 namespace goakt::admin {
@@ -80,22 +80,31 @@ class UnsafeSettings {
   // `why_no_match` returns "" for a rule that can match.
   void check_rules(config::TypedKey<config::KeyType::list> key,
                    const std::function<std::string(const server::RoleRule&)>& why_no_match) {
-    std::vector<server::RoleRule> earlier;
+    // There may be thousands of rules for single holders, but few have a '*'.
+    std::map<std::string, server::RoleRule> exact;
+    std::vector<server::RoleRule> wide;
     for (const std::string& text : settings_.get(key)) {
       const auto rule = server::RoleRule::parse(text);
       if (!rule) continue;
       std::string why = why_no_match(*rule);
       // Only a '*' matches a '*', so that rule matches everything that this one does.
-      const auto first = std::ranges::find_if(
-          earlier, [&](const auto& one) { return one.matches(rule->pattern); });
+      const auto same = exact.find(rule->pattern);
+      const auto wider =
+          std::ranges::find_if(wide, [&](const auto& one) { return one.matches(rule->pattern); });
+      const server::RoleRule* first = wider == wide.end() ? nullptr : &*wider;
+      if (same != exact.end()) first = &same->second;
       // The rules of tls.dir are meant to be overridden.
       const bool is_default =
           std::ranges::count(tls_directory::kClientRoles, text, tls_directory::default_rule) != 0;
-      if (first != earlier.end() && first->grant.text() != rule->grant.text() && !is_default)
+      if (first != nullptr && first->grant.text() != rule->grant.text() && !is_default)
         why = "the rule for " + first->pattern + " precedes it";
       if (!why.empty())
         found_.push_back({key, "the rule \"" + text + "\" never applies, because " + why});
-      earlier.push_back(*rule);
+      if (first != nullptr) continue;
+      if (rule->pattern.find('*') == std::string::npos)
+        exact.emplace(rule->pattern, *rule);
+      else
+        wide.push_back(*rule);
     }
   }
 
@@ -157,10 +166,7 @@ class UnsafeSettings {
         if (url.starts_with("tls://")) return;  // The client then uses TLS with all servers.
       check_urls(kNatsServers, urls, harm);
     } else if (name == "consul" && !is_set(kDiscoveryConsulToken)) {
-      std::vector<std::string> urls;
-      std::istringstream list(settings_.get(kDiscoveryConsulAddress));
-      for (std::string url; std::getline(list >> std::ws, url, ',');) urls.push_back(url);
-      check_urls(kDiscoveryConsulAddress, urls, harm);
+      check_urls(kDiscoveryConsulAddress, settings_.get(kDiscoveryConsulAddress), harm);
     }
   }
 

@@ -1,6 +1,7 @@
 #include "goakt/server/api/guard.h"
 
 #include "goakt/actor/message/exposure.h"
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/text.h"
 #include "goakt/node/operations/local_node.h"
@@ -68,8 +69,7 @@ Status check_reader_of(const Kind* kind, const Caller& caller, std::string_view 
 OrProblem<void> check_kinds_of_feed(const server::Request& request,
                                     const operations::LocalNode& node) {
   for (std::string_view rest = request.query_value("kind"); !rest.empty();) {
-    const std::string_view name = rest.substr(0, rest.find(','));
-    rest.remove_prefix(std::min(rest.size(), name.size() + 1));
+    const std::string_view name = pop_item(rest);
     const Kind* const kind = node.kinds().find(name);
     if (kind == nullptr) continue;
     if (const Status readable = goakt::internal::check_readable(kind->exposure); !readable)

@@ -1,5 +1,7 @@
 #include "goakt/server/common/fields.h"
 
+#include "goakt/base/formats/plain_text.h"
+
 #include <algorithm>
 
 namespace goakt::server {
@@ -19,7 +21,7 @@ std::string_view take_until(std::string_view& text, char separator) {
 Json selected_members(const Json& object, std::string_view paths) {
   Json selected = Json::object();
   while (!paths.empty()) {
-    std::string_view path = take_until(paths, ',');
+    std::string_view path = pop_item(paths);
     const Json* const member = object.find(path);
     if (path.empty() || member == nullptr) continue;
     Json* target = &selected;

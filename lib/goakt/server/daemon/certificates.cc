@@ -1,5 +1,7 @@
 #include "goakt/server/daemon/certificates.h"
 
+#include "goakt/base/formats/pem.h"
+#include "goakt/base/formats/read_file.h"
 #include "goakt/base/replace_file.h"
 #include "goakt/config/tls_directory.h"
 #include "goakt/net/endpoint.h"
@@ -9,8 +11,10 @@
 #include <openssl/rand.h>
 #include <openssl/x509v3.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <ctime>
 #include <memory>
 #include <sys/stat.h>
 
@@ -27,10 +31,6 @@ constexpr mode_t kMaxCertificateMode = 0644;
 struct FreeOpenssl {
   void operator()(BIO* bio) const { BIO_free(bio); }
 
-  void operator()(EVP_PKEY* key) const { EVP_PKEY_free(key); }
-
-  void operator()(X509* certificate) const { X509_free(certificate); }
-
   void operator()(X509_EXTENSION* extension) const { X509_EXTENSION_free(extension); }
 };
 
@@ -38,8 +38,8 @@ template <class T>
 using OpensslPtr = std::unique_ptr<T, FreeOpenssl>;
 
 struct CertifiedKey {
-  OpensslPtr<X509> certificate;
-  OpensslPtr<EVP_PKEY> key;
+  pem::Certificate certificate;
+  pem::PrivateKey key;
 };
 
 tl::unexpected<Error> cannot_access(const char* verb, const fs::path& path) {
@@ -52,24 +52,17 @@ tl::unexpected<Error> unsuitable_file(const fs::path& path, const std::string& w
   return fail(ErrorCode::invalid_argument, path.string() + " " + why);
 }
 
-// Returns null only if the file does not exist, so that an unreadable one is never replaced.
-template <class T>
-Result<OpensslPtr<T>> read_pem(const fs::path& path, const std::string& what,
-                               T* (*parse)(BIO*, T**, pem_password_cb*, void*)) {
-  std::error_code ignored;
-  if (fs::symlink_status(path, ignored).type() == fs::file_type::not_found) return OpensslPtr<T>();
-  const OpensslPtr<BIO> file(BIO_new_file(path.c_str(), "r"));
-  if (!file) return cannot_access("read", path);
-  OpensslPtr<T> object(parse(file.get(), nullptr, nullptr, nullptr));
-  if (!object) return unsuitable_file(path, "contains no " + what);
-  return object;
-}
-
-// The certificate may be missing, or both parts.
+// The certificate may be missing, or both parts. A file that exists but cannot be read is an error,
+// so that it is never replaced.
 Result<CertifiedKey> read_certified_key(const CertificateFiles& files) {
   CertifiedKey found;
-  GOAKT_TRY(found.certificate, read_pem(files.certificate, "certificate", PEM_read_bio_X509));
-  GOAKT_TRY(found.key, read_pem(files.key, "private key", PEM_read_bio_PrivateKey));
+  if (!is_missing_file(files.certificate)) {
+    GOAKT_TRY(auto chain, pem::read_certificates(files.certificate));
+    found.certificate = std::move(chain.front());
+  }
+  if (!is_missing_file(files.key)) {
+    GOAKT_TRY(found.key, pem::read_private_key(files.key));
+  }
   if (found.certificate &&
       (!found.key || X509_check_private_key(found.certificate.get(), found.key.get()) != 1))
     return unsuitable_file(files.certificate,
@@ -140,10 +133,10 @@ bool add_x509_extensions(X509* certificate, const CertificateRequest& request, X
 }
 
 // The holder signs its own certificate if `authority` is empty.
-Result<OpensslPtr<X509>> sign_certificate(const CertificateRequest& request,
+Result<pem::Certificate> sign_certificate(const CertificateRequest& request,
                                           const CertifiedKey& holder,
                                           const CertifiedKey& authority) {
-  OpensslPtr<X509> certificate(X509_new());
+  pem::Certificate certificate(X509_new());
   X509* const made = certificate.get();
   X509* const issuer = authority.key ? authority.certificate.get() : made;
   const auto* const name = reinterpret_cast<const unsigned char*>(request.common_name.c_str());
@@ -168,8 +161,9 @@ Result<OpensslPtr<X509>> sign_certificate(const CertificateRequest& request,
 
 }  // namespace
 
-Status write_certificate(const CertificateFiles& files, const CertificateRequest& request,
-                         const CertificateFiles& issuer) {
+Result<std::chrono::sys_seconds> write_certificate(const CertificateFiles& files,
+                                                   const CertificateRequest& request,
+                                                   const CertificateFiles& issuer) {
   CertifiedKey authority;
   if (request.use != CertificateRequest::Use::authority) {
     GOAKT_TRY(authority, read_authority(issuer));
@@ -199,17 +193,20 @@ Status write_certificate(const CertificateFiles& files, const CertificateRequest
     }));
   }
   GOAKT_TRY(const auto certificate, sign_certificate(request, holder, authority));
-  return write_pem(files.certificate, kMaxCertificateMode,
-                   [&](BIO* out) { return PEM_write_bio_X509(out, certificate.get()) == 1; });
+  GOAKT_CHECK(write_pem(files.certificate, kMaxCertificateMode,
+                        [&](BIO* out) { return PEM_write_bio_X509(out, certificate.get()) == 1; }));
+  tm end{};
+  ASN1_TIME_to_tm(X509_get0_notAfter((authority.key ? authority.certificate : certificate).get()),
+                  &end);
+  return std::chrono::sys_seconds(std::chrono::seconds(::timegm(&end)));
 }
 
 Status copy_certificates(const fs::path& from, const fs::path& to) {
-  const OpensslPtr<BIO> in(BIO_new_file(from.c_str(), "r"));
-  if (!in) return cannot_access("read", from);
+  GOAKT_TRY(const auto all, pem::read_certificates(from));
   return write_pem(to, kMaxCertificateMode, [&](BIO* out) {
-    while (const OpensslPtr<X509> one{PEM_read_bio_X509(in.get(), nullptr, nullptr, nullptr)})
-      if (PEM_write_bio_X509(out, one.get()) != 1) return false;
-    return BIO_ctrl_pending(out) != 0;
+    return std::ranges::all_of(all, [out](const pem::Certificate& one) {
+      return PEM_write_bio_X509(out, one.get()) == 1;
+    });
   });
 }
 

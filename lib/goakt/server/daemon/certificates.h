@@ -3,6 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <string>
@@ -31,10 +32,11 @@ struct CertificateRequest {
 // issuer. A key that exists is kept, and so is a certificate that has another common name or no
 // key. New files and directories are accessible to their owner only.
 //
+// Returns the time at which the issuer expires.
 // Errors: invalid_argument if a file has unsuitable content, permission_denied, internal.
-[[nodiscard]] Status write_certificate(const CertificateFiles& files,
-                                       const CertificateRequest& request,
-                                       const CertificateFiles& issuer);
+[[nodiscard]] Result<std::chrono::sys_seconds> write_certificate(const CertificateFiles& files,
+                                                                 const CertificateRequest& request,
+                                                                 const CertificateFiles& issuer);
 
 // Copies the certificates of a PEM file, and nothing else that it may contain.
 [[nodiscard]] Status copy_certificates(const std::filesystem::path& from,

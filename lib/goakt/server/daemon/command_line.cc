@@ -141,6 +141,7 @@ std::string describe_extra_arguments(const std::vector<std::string>& words,
 // one. The error omits the values, because a URL may contain a password.
 void add_short_flag(CommandLine& line, const std::string& flag, const std::string& key,
                     const std::string& value) {
+  if (value.empty()) throw CLI::ValidationError(flag + " must not be empty");
   const auto own = std::find_if(line.flags.rbegin(), line.flags.rend(),
                                 [&key](const auto& given) { return given.first == key; });
   if (own != line.flags.rend() && own->second != value)
@@ -358,6 +359,11 @@ CommandLine parse_words(std::vector<std::string> words, const config::KeyTable& 
   } else if (line.command.empty() && !app.get_subcommands().empty()) {
     const std::string name = app.get_subcommands().front()->get_name();
     output = "goaktd: " + name + " requires a subcommand; see goaktd " + name + " --help\n";
+    line.exit = kUsage;
+  } else if (line.config_file.empty() &&
+             (app.count("--config") != 0 ||
+              (line.command == "config check" && !line.arguments.empty()))) {
+    output = "goaktd: the name of the configuration file must not be empty\n";
     line.exit = kUsage;
   } else if (output = describe_unused(app, line); !output.empty()) {
     line.exit = kUsage;

@@ -367,9 +367,7 @@ int host_node(const CommandLine& line, const config::Settings& settings, Kinds k
   };
   options.on_failure = [&signals] { signals.wake(); };
   options.on_leave = options.on_failure;
-  options.is_cancelled = [&signals] {
-    return ends_node(signals.wait(std::chrono::milliseconds(0)));
-  };
+  options.is_cancelled = [&signals] { return signals.take_stop_signal(); };
   options.on_waiting = [&manager](const std::string& awaited) {
     manager.starting("waiting for " + errors::in_one_line(awaited), std::chrono::minutes(5));
   };
@@ -456,8 +454,10 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
 
 int run(int argc, char** argv, const Program& program) {
   const auto begin = Clock::now();
+  defer_operator_signals(true);
   // Plugins come first, because they add settings. Loading them forks, so no thread may exist.
   const CommandLine preview = preview_command_line(argc, argv);
+  if (!preview.command.empty()) defer_operator_signals(false);
   const bool needs_plugins = preview.command.empty() || preview.command == "kinds";
   auto kinds = needs_plugins || preview.command.starts_with("config ")
                    ? register_kinds(preview, program)

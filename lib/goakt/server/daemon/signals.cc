@@ -5,6 +5,7 @@
 #include <atomic>
 #include <cerrno>
 #include <ctime>
+#include <initializer_list>
 #include <unistd.h>
 
 namespace goakt::daemon {
@@ -14,6 +15,13 @@ namespace {
 // The signal of Signals::wake(). node/telemetry/stacks.cc uses another one.
 int wake_signal() {
   return SIGRTMIN + 8;
+}
+
+sigset_t set_of(std::initializer_list<int> signals) {
+  sigset_t set;
+  sigemptyset(&set);
+  for (const int signal : signals) sigaddset(&set, signal);
+  return set;
 }
 
 // Set by Signals::end_at_once().
@@ -28,11 +36,14 @@ void on_last_signal(int signal) {
 
 }  // namespace
 
+void defer_operator_signals(bool defers) {
+  const sigset_t set = set_of({SIGHUP, SIGUSR1, SIGUSR2});
+  ::pthread_sigmask(defers ? SIG_BLOCK : SIG_UNBLOCK, &set, nullptr);
+}
+
 Signals::Signals() : main_(::pthread_self()) {
   std::signal(SIGPIPE, SIG_IGN);
-  sigemptyset(&set_);
-  for (const int signal : {SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGQUIT, wake_signal()})
-    sigaddset(&set_, signal);
+  set_ = set_of({SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGQUIT, wake_signal()});
   ::pthread_sigmask(SIG_BLOCK, &set_, nullptr);
 }
 
@@ -50,6 +61,12 @@ int Signals::wait(std::optional<std::chrono::milliseconds> timeout) const {
   return signal == wake_signal() ? kWoken : signal;
 }
 
+bool Signals::take_stop_signal() const {
+  const sigset_t ending = set_of({SIGTERM, SIGINT});
+  const timespec at_once{};
+  return ::sigtimedwait(&ending, nullptr, &at_once) > 0;
+}
+
 void Signals::wake() const {
   ::pthread_kill(main_, wake_signal());
 }
@@ -58,10 +75,7 @@ void Signals::end_at_once(TimePoint from) const {
   end_from.store(from.time_since_epoch().count());
   std::signal(SIGTERM, on_last_signal);
   std::signal(SIGINT, on_last_signal);
-  sigset_t ending;
-  sigemptyset(&ending);
-  sigaddset(&ending, SIGTERM);
-  sigaddset(&ending, SIGINT);
+  const sigset_t ending = set_of({SIGTERM, SIGINT});
   ::pthread_sigmask(SIG_UNBLOCK, &ending, nullptr);
 }
 

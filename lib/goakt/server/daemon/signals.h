@@ -26,6 +26,10 @@ class Signals {
   // after `timeout`. Call it on the main thread only.
   int wait(std::optional<std::chrono::milliseconds> timeout) const;
 
+  // Consumes a pending SIGTERM or SIGINT, and returns true if there was one. Other signals stay
+  // pending. Call it on the main thread only.
+  bool take_stop_signal() const;
+
   // Ends the current or the next wait() of the main thread. Thread-safe.
   void wake() const;
 
@@ -37,6 +41,10 @@ class Signals {
   pthread_t main_;
   sigset_t set_{};
 };
+
+// Keeps SIGHUP, SIGUSR1 and SIGUSR2 pending until Signals::wait(), or lets them through again.
+// Otherwise they would end a node that is still reading its settings and loading its plugins.
+void defer_operator_signals(bool defers);
 
 // Represents a request to stop the node, made by SIGTERM or SIGINT, and recognises duplicates of
 // that signal. Programs such as `timeout` and some service managers send the signal twice, to the

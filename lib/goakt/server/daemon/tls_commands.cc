@@ -1,5 +1,7 @@
 #include "goakt/server/daemon/tls_commands.h"
 
+#include "goakt/base/formats/plain_text.h"
+#include "goakt/base/formats/read_file.h"
 #include "goakt/base/formats/timestamp.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
@@ -11,6 +13,7 @@
 
 #include <algorithm>
 #include <arpa/inet.h>
+#include <ranges>
 
 namespace goakt::daemon {
 
@@ -38,18 +41,6 @@ bool is_word_with(std::string_view punctuation, std::string_view text) {
   });
 }
 
-// Unlike config::parse_list(), keeps the empty parts.
-std::vector<std::string> parts_between(char separator, std::string_view text) {
-  std::vector<std::string> parts(1);
-  for (const char c : text) {
-    if (c == separator)
-      parts.emplace_back();
-    else
-      parts.back() += c;
-  }
-  return parts;
-}
-
 // The rules of RFC 1123, but with underscores, which the names of containers have, and a wildcard.
 bool is_certifiable_name(const std::string& host) {
   constexpr std::size_t kMaxName = 253;
@@ -58,18 +49,23 @@ bool is_certifiable_name(const std::string& host) {
     return is_word_with("-_", label) && label.size() <= kMaxLabel && label.front() != '-' &&
            label.back() != '-';
   };
-  const auto labels = parts_between('.', host.starts_with("*.") ? host.substr(2) : host);
+  std::vector<std::string> labels;
+  for (const auto label :
+       std::views::split(std::string_view(host).substr(host.starts_with("*.") ? 2 : 0), '.'))
+    labels.emplace_back(label.begin(), label.end());
   // Clients take a text that ends in a number for an address, and never compare it with a name.
   in_addr ignored{};
-  return host.size() <= kMaxName && std::ranges::all_of(labels, is_label) &&
+  return !labels.empty() && host.size() <= kMaxName && std::ranges::all_of(labels, is_label) &&
          !std::ranges::all_of(labels.back(), is_digit) &&
          ::inet_aton(labels.back().c_str(), &ignored) == 0;
 }
 
 Result<std::vector<std::string>> certifiable_hosts(const std::vector<std::string>& lists) {
   std::vector<std::string> hosts;
-  for (const std::string& list : lists)
-    for (const std::string& host : parts_between(',', list)) {
+  for (const std::string& list : lists) {
+    if (list.empty() || has_empty_item(list))
+      return fail(ErrorCode::invalid_argument, "--host has an empty item");
+    for (const std::string& host : split_list(list)) {
       // A certificate has no place for the zone of an IPv6 address.
       const bool is_address = net::Endpoint::parse(host, 0) && host.find('%') == host.npos;
       if (!is_address && !is_certifiable_name(host))
@@ -90,6 +86,7 @@ Result<std::vector<std::string>> certifiable_hosts(const std::vector<std::string
                 .with_hint("put at least two labels after the asterisk, as in *.nodes.example"));
       hosts.push_back(host);
     }
+  }
   return hosts;
 }
 
@@ -97,10 +94,12 @@ Status certify(const CertificateFiles& files, const CertificateRequest& request,
                const CertificateFiles& issuer, std::string& output) {
   std::error_code ignored;
   const bool is_renewal = fs::exists(files.certificate, ignored);
-  GOAKT_CHECK(write_certificate(files, request, issuer));
+  GOAKT_TRY(const auto issuer_end, write_certificate(files, request, issuer));
+  const bool ends_early = issuer_end < std::chrono::floor<std::chrono::days>(request.expiry);
   output += (is_renewal ? "renewed " : "created ") + std::string(files.certificate) + " for " +
             request.common_name + ", valid until " +
-            format_timestamp(request.expiry).substr(0, 10) + "\n";
+            format_timestamp(ends_early ? WallTime(issuer_end) : request.expiry).substr(0, 10) +
+            (ends_early ? ", when its authority expires; renew that with goaktd tls init\n" : "\n");
   return {};
 }
 
@@ -152,7 +151,7 @@ Status issue_certificate(const fs::path& directory, const CommandLine& line, std
   using namespace tls_directory;
   GOAKT_TRY(const CertificateRequest request, certificate_request(directory, line));
   const bool is_node = request.use == CertificateRequest::Use::node;
-  const fs::path authorities = line.authority;
+  const fs::path authorities = resolve_path(line.authority);
   GOAKT_CHECK(certify({directory / kCertificate, directory / kKey}, request,
                       authority_files(authorities / (is_node ? kNodeAuthority : kClientAuthority)),
                       output));
@@ -169,7 +168,7 @@ int run_tls_command(const CommandLine& line) {
                         Error(ErrorCode::invalid_argument, line.command + " requires a directory"));
   const auto run = line.command == "tls init" ? init_authorities : issue_certificate;
   std::string output;
-  const Status done = run(line.arguments.front(), line, output);
+  const Status done = run(resolve_path(line.arguments.front()), line, output);
   const int exit = print_output(output);
   if (done) return exit;
   const Error& error = done.error();

@@ -1,13 +1,11 @@
 #include "goakt/server/daemon/token_file.h"
 
+#include "goakt/base/formats/plain_text.h"
+#include "goakt/base/formats/read_file.h"
 #include "goakt/base/replace_file.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
-#include <fstream>
-#include <iterator>
 #include <sys/random.h>
 
 namespace goakt::daemon {
@@ -18,11 +16,8 @@ constexpr std::size_t kSecretBytes = 32;
 constexpr std::size_t kMaxNameLength = 64;
 
 Result<std::string> content_of(const std::string& path) {
-  std::ifstream in(path, std::ios::binary);
-  if (in) return std::string(std::istreambuf_iterator<char>(in), {});
-  if (errno == ENOENT) return std::string();
-  const ErrorCode code = errno == EACCES ? ErrorCode::permission_denied : ErrorCode::internal;
-  return fail(code, "cannot read " + path + ": " + std::strerror(errno));
+  if (is_missing_file(path)) return std::string();
+  return read_text_file(path);
 }
 
 bool is_valid_name(const std::string& name) {
@@ -43,8 +38,7 @@ Result<std::string> make_secret() {
 }  // namespace
 
 Result<std::vector<server::Token>> TokenFile::list() const {
-  GOAKT_TRY(const std::string content, content_of(path_));
-  if (content.empty()) return std::vector<server::Token>();
+  if (is_missing_file(path_)) return std::vector<server::Token>();
   return server::read_tokens(path_);
 }
 
@@ -64,8 +58,9 @@ Result<std::string> TokenFile::add(const server::Grant& grant, const std::string
   }
   GOAKT_TRY(std::string secret, make_secret());
   GOAKT_TRY(std::string content, content_of(path_));
-  if (!content.empty() && !content.ends_with('\n')) content += '\n';
-  content += server::token_line({grant, name, server::sha256(secret)}) + "\n";
+  const char* const line_end = content.find("\r\n") == std::string::npos ? "\n" : "\r\n";
+  if (!content.empty() && !content.ends_with('\n')) content += line_end;
+  content += server::token_line({grant, name, server::sha256(secret)}) + line_end;
   GOAKT_CHECK(replace_file(path_, content));
   return secret;
 }
@@ -74,12 +69,10 @@ Status TokenFile::revoke(const std::string& name) {
   const FileLock lock(path_);
   GOAKT_TRY(const std::string content, content_of(path_));
   std::string kept;
-  for (std::size_t begin = 0; begin < content.size();) {
-    const auto end = std::min(content.find('\n', begin), content.size() - 1) + 1;
-    const std::string line = content.substr(begin, end - begin);
-    const auto token = server::parse_token(line.substr(0, line.find_last_not_of("\r\n") + 1));
-    if (!token || token->name != name) kept += line;
-    begin = end;
+  for (std::string_view rest = content; !rest.empty();) {
+    const std::string_view before = rest;
+    const auto token = server::parse_token(pop_line(rest));
+    if (!token || token->name != name) kept += before.substr(0, before.size() - rest.size());
   }
   if (kept.size() == content.size())
     return fail(ErrorCode::invalid_id, "there is no token named " + name + " in " + path_);

@@ -49,8 +49,8 @@ TEST_CASE("endpoints are unix paths or http addresses") {
         "http://u@h:1", "http://::1:80"})
     CHECK_MESSAGE(!http::Address::parse(bad), bad);
 
-  CHECK(endpoints({"http://a:1,http://b:2", "unix:///s"}).addresses.size() == 3);
-  CHECK(!parse_endpoints({","}));
+  CHECK(endpoints({"http://a:1", "unix:///a,b/s"}).addresses.size() == 2);
+  CHECK(!parse_endpoints({}));
 }
 
 TEST_CASE("an endpoint may omit its port, and have a path and a query") {

@@ -1,15 +1,15 @@
 #include "goakt/cluster/crdt/io/snapshot_file.h"
 
 #include "goakt/base/async/executor.h"
+#include "goakt/base/formats/read_file.h"
 #include "goakt/base/replace_file.h"
 #include "goakt/cluster/crdt/core/snapshot.h"
 #include "goakt/cluster/crdt/replica.h"
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <filesystem>
-#include <fstream>
-#include <sstream>
 #include <utility>
 
 namespace goakt::crdt {
@@ -32,11 +32,9 @@ Status SnapshotFile::restore(ActorSystem& system, const std::string& path) {
   // A node that cannot look into the directory cannot overwrite the file either, and save() says
   // so.
   if (!std::filesystem::exists(path, error)) return {};
-  const std::ifstream file(path, std::ios::binary);
-  if (!file) return snapshot_error(path, "cannot be opened");
-  std::ostringstream bytes;
-  bytes << file.rdbuf();
-  const Status restored = core::restore_snapshot(replica.store, std::move(bytes).str());
+  const auto bytes = read_file(path, SIZE_MAX, "it");
+  if (!bytes) return snapshot_error(path, "cannot be opened: " + bytes.error().message());
+  const Status restored = core::restore_snapshot(replica.store, *bytes);
   if (restored) return {};
   const std::string aside = path + ".damaged";
   std::filesystem::rename(path, aside, error);
@@ -63,9 +61,7 @@ void SnapshotFile::save() {
         return content.empty() && !content.lifetime.deleted_at;
       }))
     return;
-  std::error_code ignored;  // replace_file() reports the effect
-  std::filesystem::create_directories(std::filesystem::path(path_).parent_path(), ignored);
-  if (const Status saved = replace_file(path_, core::encode_snapshot(replica_.store)); !saved)
+  if (const Status saved = replace_data_file(path_, core::encode_snapshot(replica_.store)); !saved)
     replica_.report("the snapshot is not saved: " + saved.error().message(), 2 * interval_);
 }
 

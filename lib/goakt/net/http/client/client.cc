@@ -90,6 +90,8 @@ class Client::Call final : public CurlRequest {
     set(CURLOPT_CA_CACHE_TIMEOUT, 0L);
     set(CURLOPT_SSL_SESSIONID_CACHE, 0L);
     if (!tls.cert_file.empty()) set(CURLOPT_SSLCERT, tls.cert_file.c_str());
+    // OpenSSL would wait for the pass phrase of an encrypted key.
+    set(CURLOPT_KEYPASSWD, static_cast<const char*>(""));
     if (!tls.key_file.empty()) set(CURLOPT_SSLKEY, tls.key_file.c_str());
     if (!tls.ca_file.empty()) {
       set(CURLOPT_CAINFO, tls.ca_file.c_str());

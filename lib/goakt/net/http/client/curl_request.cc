@@ -1,5 +1,6 @@
 #include "goakt/net/http/client/curl_request.h"
 
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>
@@ -13,38 +14,6 @@ namespace {
 // Includes interim responses and trailers, of which a server could send any number.
 constexpr std::size_t kMaxResponseHeaders = 64 * 1024;
 
-// RFC 9110, section 5.6.2.
-bool is_http_token(std::string_view text) {
-  constexpr std::string_view kMarks = "!#$%&'*+-.^_`|~";
-  return !text.empty() && std::ranges::all_of(text, [&](char c) {
-    return is_letter_or_digit(c) || kMarks.find(c) != std::string_view::npos;
-  });
-}
-
-Status check_method_and_headers(const Request& request) {
-  const auto invalid = [](std::string why) {
-    return fail(ErrorCode::invalid_argument, std::move(why));
-  };
-  if (!is_http_token(request.method) || request.method == "CONNECT")
-    return invalid("the method of the request is not valid");
-  for (const auto& [name, value] : request.headers) {
-    if (!is_http_token(name)) return invalid("the name of a header is not valid");
-    if (!is_header_value(value)) return invalid("the header " + name + " has a control character");
-    // They could make the server take a part of the body for another request.
-    if (equal_ignoring_case(name, "Content-Length") ||
-        equal_ignoring_case(name, "Transfer-Encoding"))
-      return invalid("the header " + name + " must be left to the client");
-  }
-  return {};
-}
-
-std::string_view without_blanks(std::string_view text) {
-  constexpr std::string_view kBlanks = " \t\r\n";
-  text.remove_prefix(std::min(text.find_first_not_of(kBlanks), text.size()));
-  return text.substr(0, text.find_last_not_of(kBlanks) + 1);
-}
-
-// libcurl would believe the last one. RFC 9112, section 6.3.
 bool has_conflicting_lengths(const std::vector<Header>& headers) {
   const std::string* length = nullptr;
   for (const auto& [name, value] : headers) {
@@ -64,9 +33,7 @@ bool has_nested_codings(const std::vector<Header>& headers) {
         !equal_ignoring_case(name, "Transfer-Encoding"))
       continue;
     for (std::string_view rest = value; !rest.empty();) {
-      const std::string_view item = rest.substr(0, rest.find(','));
-      rest.remove_prefix(std::min(item.size() + 1, rest.size()));
-      const std::string coding = lower_case(without_blanks(item));
+      const std::string coding = lower_case(pop_item(rest));
       if (!coding.empty() && coding != "identity" && coding != "chunked") ++codings;
     }
   }
@@ -83,11 +50,6 @@ int refuse_own_lookup(void*, void*, void* lacks_addresses) {
 }
 
 }  // namespace
-
-bool is_header_value(std::string_view text) {
-  return std::ranges::none_of(text,
-                              [](unsigned char c) { return (c < ' ' && c != '\t') || c == 0x7f; });
-}
 
 CURLM* make_curl_multi() {
   // It is never undone, because plugins may use libcurl too.
@@ -150,7 +112,7 @@ Status CurlRequest::set_request(const std::string& url, Request request, const P
   set(CURLOPT_USERAGENT, "goakt-cpp");
   // For libcurl, "Name;" is an empty header, and "Name:" removes one that it would add.
   for (const auto& [name, value] : request.headers)
-    append(headers_, without_blanks(value).empty() ? name + ";" : name + ": " + value);
+    append(headers_, trimmed(value).empty() ? name + ";" : name + ": " + value);
   append(headers_, "Content-Type:");
   append(headers_, "Expect:");
   set(CURLOPT_HTTPHEADER, headers_.get());
@@ -189,7 +151,7 @@ bool CurlRequest::on_header(std::string_view line) {
   curl_easy_getinfo(handle(), CURLINFO_RESPONSE_CODE, &status);
   response_.status = static_cast<int>(status);
   std::vector<Header>& headers = response_.headers;
-  const std::string_view text = without_blanks(line);
+  const std::string_view text = trimmed(line);
   if (text.empty()) {
     if (has_conflicting_lengths(headers)) return refuse("the response has two different lengths");
     if (has_nested_codings(headers)) return refuse("the response is compressed more than once");
@@ -199,7 +161,7 @@ bool CurlRequest::on_header(std::string_view line) {
     if (!headers.empty()) headers.back().value.append(" ").append(text);
   } else if (const auto colon = line.find(':'); colon != std::string_view::npos) {
     headers.push_back(
-        {std::string(line.substr(0, colon)), std::string(without_blanks(line.substr(colon + 1)))});
+        {std::string(line.substr(0, colon)), std::string(trimmed(line.substr(colon + 1)))});
   }
   return true;
 }

@@ -20,9 +20,6 @@ namespace goakt::http {
 // Returns a new multi handle, which has its own connections, or null if libcurl cannot start.
 CURLM* make_curl_multi();
 
-// Returns false if the text could end its header and begin another.
-bool is_header_value(std::string_view text);
-
 // The base class of an HTTP request that libcurl performs. It applies the rules for all requests of
 // a node: HTTP/1.1, no redirects, no automatic retries, and a limit on the headers of the response.
 // A subclass adds further options and receives the body. The owner of the request runs it in a

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/export.h"
+#include "goakt/base/result.h"
 
 #include <chrono>
 #include <cstddef>
@@ -44,6 +45,11 @@ struct Request {
   std::string content_type;
   std::optional<PossibleStream> stream = {};  // only for goaktctl
 };
+
+// Returns false if the text could end its header and begin another.
+bool is_header_value(std::string_view text);
+// Returns invalid_argument if the server could take a part of the request for something else.
+[[nodiscard]] Status check_method_and_headers(const Request& request);
 
 struct GOAKT_INTERNAL_API Response {
   int status = 0;

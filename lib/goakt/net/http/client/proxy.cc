@@ -1,9 +1,9 @@
 #include "goakt/net/http/client/proxy.h"
 
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/net/http/client/url.h"
 
 #include <algorithm>
-#include <ranges>
 #include <utility>
 
 namespace goakt::http {
@@ -12,8 +12,10 @@ namespace {
 
 Result<std::vector<HostPattern>> parse_proxy_exceptions(std::string_view list) {
   std::vector<HostPattern> patterns;
-  for (const auto entry : std::views::split(list, ',')) {
-    auto pattern = HostPattern::parse(std::string_view(entry.begin(), entry.end()));
+  // An empty item is refused as a pattern.
+  for (bool has_more = !list.empty(); has_more;) {
+    has_more = list.find(',') != std::string_view::npos;
+    auto pattern = HostPattern::parse(pop_item(list));
     if (!pattern)
       return fail(ErrorCode::invalid_argument,
                   "exception " + std::to_string(patterns.size() + 1) +

@@ -1,5 +1,6 @@
 #include "goakt/plugin/schema/internal/descriptor_sets.h"
 
+#include "goakt/base/formats/read_file.h"
 #include "goakt/plugin/schema/message_types.h"
 #include "goakt/remote/wire/protobuf_compat.h"
 
@@ -8,7 +9,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <iterator>
 #include <map>
 #include <vector>
@@ -22,7 +22,7 @@ using google::protobuf::FileDescriptor;
 using google::protobuf::FileDescriptorProto;
 using google::protobuf::FileDescriptorSet;
 
-constexpr std::uintmax_t kLargestSet = 64 << 20;
+constexpr std::size_t kLargestSet = 64 << 20;
 constexpr const char* kCommand =
     "protoc --include_imports --descriptor_set_out=FILE.desc FILE.proto makes such files";
 
@@ -148,32 +148,11 @@ Result<FileDescriptorSet> parse_set(const std::string& name, std::string_view by
 }
 
 Result<std::vector<std::string>> set_files(const std::string& folder, bool must_exist) {
-  std::vector<std::string> files;
-  std::error_code error;
-  std::filesystem::directory_iterator it(folder, error);
-  if (error == std::errc::no_such_file_or_directory && !must_exist) return files;
-  for (; !error && it != std::filesystem::directory_iterator(); it.increment(error)) {
-    const auto extension = it->path().extension();
-    if (extension == ".desc" || extension == ".binpb") files.push_back(it->path().string());
-  }
-  if (error)
-    return invalid_set("plugins.proto-dir: " + folder,
-                       "cannot read this directory: " + error.message(),
-                       "create it, or set plugins.proto-dir to \"\" to use none");
-  std::sort(files.begin(), files.end());
-  return files;
-}
-
-Result<std::string> read_file(const std::string& path, const std::string& set) {
-  std::error_code error;
-  const auto size = std::filesystem::file_size(path, error);
-  if (error) return invalid_set(set, "cannot read it: " + error.message(), "check its permissions");
-  if (size > kLargestSet) return invalid_set(set, "it is larger than 64 MiB");
-  std::ifstream in(path, std::ios::binary);
-  std::string bytes(std::istreambuf_iterator<char>(in), {});
-  if (in.bad() || bytes.size() < size)
-    return invalid_set(set, "cannot read it", "check its permissions");
-  return bytes;
+  if (!must_exist && is_missing_file(folder)) return std::vector<std::string>();
+  auto files = list_directory(folder, {".desc", ".binpb"});
+  if (files) return files;
+  return invalid_set("plugins.proto-dir", files.error().message(),
+                     "create the directory, or set plugins.proto-dir to \"\" to use none");
 }
 
 using Entries = std::map<std::string, Entry>;  // key: name of the .proto file
@@ -288,8 +267,9 @@ Result<std::vector<DescriptorSetFile>> read_descriptor_sets(const std::string& f
   PoolBuilder builder(*DescriptorPool::generated_pool(), pool);
   for (const std::string& path : paths) {
     const std::string name = "plugins.proto-dir: " + path;
-    GOAKT_TRY(const std::string bytes, read_file(path, name));
-    GOAKT_TRY(FileDescriptorSet set, parse_set(name, bytes));
+    const auto bytes = read_file(path, kLargestSet);
+    if (!bytes) return invalid_set("plugins.proto-dir", bytes.error().message());
+    GOAKT_TRY(FileDescriptorSet set, parse_set(name, *bytes));
     GOAKT_CHECK(builder.add(name, std::move(set)));
   }
   return builder.build();

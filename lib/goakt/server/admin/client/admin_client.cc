@@ -94,7 +94,8 @@ bool settles_lost_attempt(const http::Request& request, const http::Response& re
 
 // Returns true if the request has reached no server, so that any other may receive it.
 bool was_not_sent(const Error& error) {
-  return error.is(ErrorCode::unreachable) || error.is(ErrorCode::permission_denied);
+  return error.is(ErrorCode::unreachable) || error.is(ErrorCode::permission_denied) ||
+         error.is(ErrorCode::invalid_argument);
 }
 
 // Returns true if the request may be repeated after this error.

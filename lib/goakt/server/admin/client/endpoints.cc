@@ -1,5 +1,6 @@
 #include "goakt/server/admin/client/endpoints.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 #include <filesystem>
@@ -55,19 +56,15 @@ void offer(Endpoints& endpoints, std::string socket) {
 Result<Endpoints> parse_endpoints(const std::vector<std::string>& urls) {
   Endpoints endpoints;
   endpoints.configured = true;
-  for (std::string_view list : urls) {
-    while (!list.empty()) {
-      const auto comma = list.find(',');
-      const std::string_view url = list.substr(0, comma);
-      list.remove_prefix(comma == std::string_view::npos ? list.size() : comma + 1);
-      if (url.empty()) continue;
-      auto address = http::Address::parse(url);
-      // The comma may be part of a password, whose beginning the error would quote.
-      if (!address && list.find('@') != std::string_view::npos)
-        return fail(ErrorCode::invalid_argument, "an endpoint is invalid, or contains credentials");
-      if (!address) return unexpected(std::move(address).error());
-      endpoints.addresses.push_back(*std::move(address));
-    }
+  for (auto url = urls.begin(); url != urls.end(); ++url) {
+    auto address = http::Address::parse(*url);
+    // A comma in a password has split the URL, and the error would quote the first part.
+    if (!address && std::any_of(url + 1, urls.end(), [](const std::string& rest) {
+          return rest.find('@') != std::string::npos;
+        }))
+      return fail(ErrorCode::invalid_argument, "an endpoint is invalid, or contains credentials");
+    if (!address) return unexpected(std::move(address).error());
+    endpoints.addresses.push_back(*std::move(address));
   }
   if (endpoints.addresses.empty())
     return fail(ErrorCode::invalid_argument, "the list of endpoints is empty");

@@ -1,6 +1,7 @@
 #include "goakt/server/admin/client/http_connection.h"
 
 #include "goakt/base/async/task_thread.h"
+#include "goakt/base/formats/pem.h"
 #include "goakt/base/mutex.h"
 #include "goakt/net/host_names.h"
 
@@ -27,17 +28,20 @@ namespace {
 class ServerVerifier {
  public:
   // This object must outlive all handshakes of the context.
-  void install(SSL_CTX* context, const std::string& name, const std::string& ca_file) {
+  Status install(SSL_CTX* context, const std::string& name, const std::string& ca_file) {
     name_ = name;
-    lacks_authorities_ =
-        (ca_file.empty() ? ::SSL_CTX_set_default_verify_paths(context)
-                         : ::SSL_CTX_load_verify_file(context, ca_file.c_str())) != 1;
     ::SSL_CTX_set_cert_verify_callback(context, verify, this);
     // Level 0 permits anonymous ciphers, with which a server has no certificate to verify.
     ::SSL_CTX_set_security_level(context, std::max(1, ::SSL_CTX_get_security_level(context)));
+    if (ca_file.empty()) {
+      ::SSL_CTX_set_default_verify_paths(context);
+      return {};
+    }
+    GOAKT_TRY(const auto authorities, pem::read_certificates(ca_file));
+    for (const pem::Certificate& authority : authorities)
+      ::X509_STORE_add_cert(::SSL_CTX_get_cert_store(context), authority.get());
+    return {};
   }
-
-  bool lacks_authorities() const { return lacks_authorities_; }
 
   // Returns why a certificate was rejected since the last call, or X509_V_OK.
   int take_result() { return std::exchange(result_, X509_V_OK); }
@@ -66,7 +70,6 @@ class ServerVerifier {
   }
 
   std::string name_;
-  bool lacks_authorities_ = false;
   int result_ = X509_V_OK;
 };
 
@@ -86,22 +89,41 @@ SSL_CTX* openssl_context_of(const auto& client) {
     return client.ssl_context();
 }
 
+Status use_client_certificate(SSL_CTX* context, const http::Tls& tls) {
+  if (tls.cert_file.empty() && tls.key_file.empty()) return {};
+  if (tls.cert_file.empty() || tls.key_file.empty())
+    return fail(ErrorCode::invalid_argument, "a client certificate requires both --cert and --key");
+  GOAKT_TRY(const auto chain, pem::read_certificates(tls.cert_file));
+  GOAKT_TRY(const auto key, pem::read_private_key(tls.key_file));
+  bool is_used = ::SSL_CTX_use_certificate(context, chain.front().get()) == 1 &&
+                 ::SSL_CTX_use_PrivateKey(context, key.get()) == 1 &&
+                 ::SSL_CTX_check_private_key(context) == 1;
+  for (std::size_t i = 1; is_used && i < chain.size(); ++i)
+    is_used = SSL_CTX_add1_chain_cert(context, chain[i].get()) == 1;
+  if (is_used) return {};
+  return fail(ErrorCode::invalid_argument, "the certificate " + tls.cert_file + " and the key " +
+                                               tls.key_file + " do not match, or are too weak");
+}
+
+// Sets `usable` to an error if the client must not be used.
 std::unique_ptr<httplib::ClientImpl> make_httplib_client(const http::Address& address,
                                                          const http::Tls& tls,
-                                                         ServerVerifier& verifier) {
+                                                         ServerVerifier& verifier, Status& usable) {
   if (address.is_unix()) return std::make_unique<httplib::ClientImpl>(address.unix_path, 80);
   if (!address.tls) return std::make_unique<httplib::ClientImpl>(address.host, address.port);
   const std::string& name = tls.server_name.empty() ? address.host : tls.server_name;
-  auto client =
-      std::make_unique<httplib::SSLClient>(name, address.port, tls.cert_file, tls.key_file);
+  auto client = std::make_unique<httplib::SSLClient>(name, address.port);
   // Connects to the host in the address, but requests and verifies the other name.
   if (name != address.host) {
     const auto found = net::resolve_host(address.host, address.port);
     client->set_hostname_addr_map({{name, found ? found->front().ip() : address.host}});
   }
   client->enable_server_certificate_verification(false);
-  if (tls.verify && client->is_valid())
-    verifier.install(openssl_context_of(*client), name, tls.ca_file);
+  usable = client->is_valid()
+               ? use_client_certificate(openssl_context_of(*client), tls)
+               : Status(fail(ErrorCode::invalid_argument, "OpenSSL cannot create a client"));
+  if (usable && tls.verify)
+    usable = verifier.install(openssl_context_of(*client), name, tls.ca_file);
   return client;
 }
 
@@ -109,9 +131,11 @@ std::unique_ptr<httplib::ClientImpl> make_httplib_client(const http::Address& ad
 
 struct HttpConnection::Impl {
   Impl(const http::Address& address, const http::Tls& tls)
-      : client(make_httplib_client(address, tls, verifier)) {}
+      : client(make_httplib_client(address, tls, verifier, usable)) {}
 
   ServerVerifier verifier;
+  Status usable;
+  bool has_responded = false;
   std::unique_ptr<httplib::ClientImpl> client;
 };
 
@@ -274,11 +298,8 @@ void HttpConnection::set_connect_timeout(std::chrono::milliseconds timeout) {
 
 Result<http::Response> HttpConnection::run(const http::Request& request,
                                            const http::Receiver* receive) {
-  if (!impl_->client->is_valid())
-    return fail(ErrorCode::invalid_argument,
-                "the client certificate and key cannot be read or do not match");
-  if (impl_->verifier.lacks_authorities())
-    return fail(ErrorCode::invalid_argument, "cannot read the file of CA certificates");
+  if (!impl_->usable) return fail(ErrorCode::invalid_argument, impl_->usable.error().message());
+  GOAKT_CHECK(http::check_method_and_headers(request));
   httplib::Request out;
   out.method = request.method;
   out.path = address_.target(request.target);
@@ -297,6 +318,7 @@ Result<http::Response> HttpConnection::run(const http::Request& request,
                                                      : std::chrono::milliseconds(0));
   const auto read_head = [&](const httplib::Response& head) {
     timeout.cancel();
+    impl_->has_responded = true;
     response.status = head.status;
     for (const auto& [name, value] : head.headers) response.headers.push_back({name, value});
     if (possible && response.header("Content-Type") == possible->media_type)
@@ -327,7 +349,15 @@ Result<http::Response> HttpConnection::run(const http::Request& request,
   const bool timed_out = timeout.cancel() || (nothing_received && took >= timeouts_.request);
   if (const int rejection = impl_->verifier.take_result(); rejection != X509_V_OK)
     return untrusted(address_, rejection);
-  return failure(address_, result.error(), timed_out);
+  Error error = std::move(failure(address_, result.error(), timed_out).value());
+  // A port with TLS closes the connection as soon as it reads plain text.
+  if (!error.is(ErrorCode::connection_lost) || address_.tls || address_.is_unix() ||
+      impl_->has_responded)
+    return unexpected(std::move(error));
+  const std::string doubt =
+      request.method == "GET" ? "" : "the request may have been executed; check before you retry; ";
+  return unexpected(std::move(error).with_hint(
+      doubt + "if this port has TLS, use https:// with --tls DIR or --cacert FILE"));
 }
 
 }  // namespace goakt::admin

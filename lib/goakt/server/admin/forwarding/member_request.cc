@@ -1,6 +1,7 @@
 #include "goakt/server/admin/forwarding/member_request.h"
 
 #include "goakt/base/errors.h"
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/cluster/members/io/roster.h"
 #include "goakt/net/endpoint.h"
 #include "goakt/node/operations/local_node.h"
@@ -71,8 +72,7 @@ tl::expected<Members, ProblemDetails> listed_members(std::string_view list,
   if (list == "all") return all;
   Members chosen;
   while (!list.empty()) {
-    const std::string_view id = list.substr(0, list.find(','));
-    list.remove_prefix(std::min(id.size() + 1, list.size()));
+    const std::string_view id = pop_item(list);
     if (auto ambiguous = check_unambiguous(id, node)) return problem(*std::move(ambiguous));
     const bool is_self = check_is_this_node(id, node).has_value();
     const auto member = is_self ? std::nullopt : find_member(node, id);

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/metric.h"
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/base/formats/type_names.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/lookup.h"
@@ -210,11 +211,9 @@ tl::expected<ActorFilter, ProblemDetails> ActorFilter::of(const Request& request
   }
   std::string_view terms = request.query_value("filter");
   while (!terms.empty()) {
-    const auto comma = terms.find(',');
-    auto term = parse(terms.substr(0, comma), node);
+    auto term = parse(pop_item(terms), node);
     if (!term) return problem(std::move(term).error());
     filter.terms_.push_back(*std::move(term));
-    terms.remove_prefix(comma == std::string_view::npos ? terms.size() : comma + 1);
     if (filter.terms_.size() > 32)
       return problem(Problem::invalid_argument, "filter: too many terms");
   }

@@ -1,6 +1,7 @@
 #include "goakt/server/admin/resources/query_check.h"
 
 #include "goakt/base/formats/field_names.h"
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/base/text.h"
 #include "goakt/config/values.h"
 #include "goakt/server/admin/resources/openapi.h"
@@ -8,6 +9,7 @@
 #include <algorithm>
 #include <iterator>
 #include <string_view>
+#include <utility>
 
 namespace goakt::admin {
 
@@ -90,7 +92,7 @@ std::optional<ProblemDetails> check_selected_fields(const Request& request) {
   if (request.route->method != "GET" || described == response_fields().end()) return std::nullopt;
   const FieldNames known(request.has_query("nodes") ? "node document document.* problem problem.*"
                                                     : described->second);
-  for (const std::string& path : config::parse_list(selected))
+  for (const std::string& path : split_list(selected))
     if (!known.contains(path))
       return ProblemDetails(Problem::invalid_argument,
                             "fields: \"" + path + "\" is not a field of this resource")
@@ -110,9 +112,9 @@ std::optional<ProblemDetails> check_query_words(const Request& request) {
   for (const QueryWords& words : known->second) {
     std::string_view rest = request.query_value(words.name);
     while (!rest.empty()) {
-      const auto comma = words.is_list ? rest.find(',') : std::string_view::npos;
-      if (auto details = check_value(rest.substr(0, comma), words)) return details;
-      rest.remove_prefix(comma == std::string_view::npos ? rest.size() : comma + 1);
+      const std::string_view value =
+          words.is_list ? pop_item(rest) : std::exchange(rest, std::string_view());
+      if (auto details = check_value(value, words)) return details;
     }
   }
   return std::nullopt;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/node/telemetry/event_log.h"
 #include "goakt/server/admin/resources/query_values.h"
 #include "goakt/server/admin/rest.h"
@@ -16,11 +17,8 @@ namespace goakt::admin {
 // Returns true if the list "a,b" contains the word. An empty list contains every word.
 inline bool list_contains(std::string_view word, std::string_view list) {
   if (list.empty()) return true;
-  while (!list.empty()) {
-    const auto comma = list.find(',');
-    if (list.substr(0, comma) == word) return true;
-    list.remove_prefix(comma == std::string_view::npos ? list.size() : comma + 1);
-  }
+  while (!list.empty())
+    if (pop_item(list) == word) return true;
   return false;
 }
 
@@ -30,11 +28,8 @@ inline bool list_contains(std::string_view word, std::string_view list) {
 inline std::uint64_t last_received(const Request& request, const telemetry::EventLog& events) {
   std::uint64_t last = 0;
   std::string_view ids = request.query_value("after");
-  while (!ids.empty()) {
-    const std::string_view id = ids.substr(0, ids.find(','));
-    ids.remove_prefix(std::min(id.size() + 1, ids.size()));
-    if (const auto own = events.parse_id(id)) last = std::max(last, *own);
-  }
+  while (!ids.empty())
+    if (const auto own = events.parse_id(pop_item(ids))) last = std::max(last, *own);
   return last;
 }
 

@@ -4,6 +4,7 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/formats/counted.h"
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/base/text.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/lookup.h"
@@ -289,7 +290,7 @@ class Batch {
   // Empty lines have a number, but no response.
   bool take(std::string_view text, bool sends) {
     const std::int64_t number = line_++;
-    if (text.find_first_not_of(" \t\r") == std::string_view::npos) return false;
+    if (text.empty()) return false;
     auto line = read(text, number);
     if (line && !sends) return true;
     if (line) line->call.send(line->timeout);
@@ -339,6 +340,8 @@ class Batch {
   }
 
   OrProblem<Line> read(std::string_view text, std::int64_t number) {
+    if (!is_plain_text(text))
+      return problem(Problem::invalid_argument, "the line is not UTF-8 text");
     std::string name;
     std::optional<Duration> timeout;
     auto body = MessageBody::of_operator(text, types_.get(), [&](Fields& fields) {
@@ -400,11 +403,7 @@ class Batch {
 
 template <class Take>
 void for_each_line(std::string_view text, Take take) {
-  while (!text.empty()) {
-    const auto feed = text.find('\n');
-    take(text.substr(0, feed));
-    text.remove_prefix(feed == std::string_view::npos ? text.size() : feed + 1);
-  }
+  while (!text.empty()) take(pop_line(text));
 }
 
 Prepared send_lines(const Request& request, const operations::LocalNode& node,

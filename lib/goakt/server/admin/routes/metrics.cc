@@ -1,3 +1,4 @@
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/config/values.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/server/admin/findings/monitor.h"
@@ -63,9 +64,9 @@ void add_metric_routes(Router& router, const MetricSources& sources,
         response.content_type = open_metrics
                                     ? "application/openmetrics-text; version=1.0.0; charset=utf-8"
                                     : "text/plain; version=0.0.4; charset=utf-8";
-        response.body = metrics_text(
-            sources, admin_metrics, *monitor,
-            Exposition(open_metrics, config::parse_list(request.query_value("names"))));
+        response.body =
+            metrics_text(sources, admin_metrics, *monitor,
+                         Exposition(open_metrics, split_list(request.query_value("names"))));
         return response;
       });
 }

@@ -1,10 +1,10 @@
 #include "goakt/server/common/auth/tokens.h"
 
+#include "goakt/base/formats/plain_text.h"
+#include "goakt/base/formats/read_file.h"
 #include "goakt/base/text.h"
 
 #include <openssl/evp.h>
-
-#include <fstream>
 
 namespace goakt::server {
 
@@ -39,14 +39,15 @@ std::string token_line(const Token& token) {
   return token.grant.text() + ":" + token.name + ":" + hex_encode(token.sha256);
 }
 
-std::vector<Token> scan_tokens(const std::string& file, std::vector<std::string>& problems) {
-  std::ifstream in(file);
+std::vector<Token> scan_tokens(std::string_view text, const std::string& file,
+                               std::vector<std::string>& problems) {
   std::vector<Token> tokens;
-  std::string line;
-  for (int number = 1; std::getline(in, line); ++number) {
-    if (!line.empty() && line.back() == '\r') line.pop_back();
-    if (line.empty() || line.front() == '#') continue;
-    if (auto token = parse_token(line))
+  for (int number = 1; !text.empty(); ++number) {
+    const std::string_view line = pop_line(text);
+    // With CR alone as the line end, a comment or a name would swallow the following tokens.
+    const bool is_one_line = line.find('\r') == std::string_view::npos;
+    if (line.empty() || (is_one_line && line.front() == '#')) continue;
+    if (auto token = parse_token(line); token && is_one_line)
       tokens.push_back(*std::move(token));
     else
       problems.push_back(
@@ -58,10 +59,10 @@ std::vector<Token> scan_tokens(const std::string& file, std::vector<std::string>
 }
 
 Result<std::vector<Token>> read_tokens(const std::string& file) {
-  if (!std::ifstream(file))
-    return fail(ErrorCode::invalid_argument, "admin.token-file: cannot read " + file);
+  auto text = read_text_file(file);
+  if (!text) return unexpected(std::move(text).error().while_doing("admin.token-file"));
   std::vector<std::string> problems;
-  auto tokens = scan_tokens(file, problems);
+  auto tokens = scan_tokens(*text, file, problems);
   if (!problems.empty())
     return fail(ErrorCode::invalid_argument, "admin.token-file: " + problems.front());
   return tokens;

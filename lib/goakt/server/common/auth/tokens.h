@@ -26,8 +26,9 @@ std::string token_line(const Token& token);
 // Error: invalid_argument if the file cannot be read or has an invalid line.
 [[nodiscard]] Result<std::vector<Token>> read_tokens(const std::string& file);
 
-// Reads the valid lines of a readable file, and describes each invalid one in `problems`.
-std::vector<Token> scan_tokens(const std::string& file, std::vector<std::string>& problems);
+// Reads the valid lines in the text of a file, and describes each invalid one in `problems`.
+std::vector<Token> scan_tokens(std::string_view text, const std::string& file,
+                               std::vector<std::string>& problems);
 
 // Returns the token in the value of a header Authorization, or an empty text.
 std::string_view bearer_token(std::string_view authorization);

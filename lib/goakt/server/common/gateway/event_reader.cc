@@ -1,5 +1,6 @@
 #include "goakt/server/common/gateway/event_reader.h"
 
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/base/formats/timestamp.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/durable/storage/stable_id.h"
@@ -36,8 +37,7 @@ OrProblem<void> check_visible(const Request& request, const GrainId& grain) {
 OrProblem<std::vector<std::string>> kinds_to_read(const Request& request) {
   std::vector<std::string> kinds;
   for (std::string_view rest = request.query_value("kind"); !rest.empty();) {
-    const std::string_view kind = rest.substr(0, rest.find(','));
-    rest.remove_prefix(std::min(rest.size(), kind.size() + 1));
+    const std::string_view kind = pop_item(rest);
     if (auto visible = check_visible(request, GrainId(kind, "0")); !visible)
       return problem(std::move(visible).error());
     if (kinds.size() == kMaxFilteredKinds)

@@ -1,6 +1,7 @@
 #include "goakt/server/common/gateway/message_body.h"
 
 #include "goakt/base/formats/json.h"
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/base/text.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/plugin/schema/message_json.h"
@@ -13,12 +14,6 @@
 namespace goakt::server {
 
 namespace {
-
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view kSpace = " \t\r\n";
-  text.remove_prefix(std::min(text.find_first_not_of(kSpace), text.size()));
-  return text.substr(0, text.find_last_not_of(kSpace) + 1);
-}
 
 bool is_quoted(std::string_view text) {
   return text.size() >= 2 && text.starts_with('"') && text.ends_with('"');
@@ -65,8 +60,7 @@ OrProblem<std::string> unwrap(std::string_view json, MessageBody& body) {
     return problem(Problem::invalid_argument,
                    R"(the body must be a JSON object {"type": "TYPE", "message": MESSAGE})");
   };
-  if (json.starts_with("\xEF\xBB\xBF")) json.remove_prefix(3);  // a byte order mark
-  json = trimmed(json);
+  json = trimmed(without_byte_order_mark(json));
   if (!json.starts_with('{')) return invalid();
   json = trimmed(json.substr(1));
   std::string others;

@@ -1,13 +1,13 @@
 #include "goakt/server/common/jwt/issuer.h"
 
 #include "goakt/base/clock.h"
+#include "goakt/base/formats/read_file.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
 #include "goakt/server/common/jwt/token_purpose.h"
 
 #include <algorithm>
 #include <chrono>
-#include <fstream>
 #include <utility>
 
 namespace goakt::server {
@@ -24,12 +24,8 @@ bool is_key_url(std::string_view source) {
 }
 
 Result<KeySet> read_key_file(const std::string& file, const KeySet& previous) {
-  std::ifstream in(file);
-  std::string json(KeySet::kMaxBytes, '\0');
-  in.read(json.data(), static_cast<std::streamsize>(json.size()));
-  if (!in.eof())
-    return fail(ErrorCode::invalid_argument, "cannot read " + file + ", or it exceeds 1 MiB");
-  json.resize(static_cast<std::size_t>(in.gcount()));
+  GOAKT_TRY(const std::string bytes, read_file(file, KeySet::kMaxBytes));
+  GOAKT_TRY(const std::string json, decode_file(bytes, file));
   GOAKT_TRY(KeySet keys, KeySet::parse(json, KeySet::Secrets::accepted, previous));
   GOAKT_CHECK(keys.check_has_keys());
   return keys;

@@ -1,14 +1,12 @@
 #include "goakt/durable/storage/postgres/internal/tls_default.h"
 
+#include "goakt/base/formats/plain_text.h"
+#include "goakt/base/formats/read_file.h"
 #include "goakt/base/host_port.h"
 
-#include <array>
 #include <cstdlib>
-#include <fstream>
 #include <optional>
-#include <pwd.h>
 #include <string>
-#include <unistd.h>
 
 namespace goakt::storage::postgres {
 
@@ -28,20 +26,10 @@ std::optional<std::string> libpq_variable(const char* name) {
   return value;
 }
 
-std::string libpq_home() {
-  if (std::string home = libpq_variable("HOME").value_or(""); !home.empty()) return home;
-  passwd entry{};
-  passwd* found = nullptr;
-  std::array<char, 4096> buffer{};
-  ::getpwuid_r(::geteuid(), &entry, buffer.data(), buffer.size(), &found);
-  return found == nullptr ? "" : found->pw_dir;
-}
-
 // Returns nothing if the file does not define the service.
 std::optional<bool> service_names_mode(const std::string& path, const std::string& service) {
-  std::ifstream file(path);
   std::optional<bool> names_mode;
-  for (std::string line; std::getline(file >> std::ws, line);) {
+  for (const std::string& line : nonblank_lines(read_file(path).value_or(""))) {
     if (line.starts_with('[') && names_mode.has_value()) break;
     if (line.starts_with("[" + service + "]")) names_mode = false;
     if (line.starts_with("sslmode=") && names_mode.has_value()) return true;
@@ -57,7 +45,7 @@ bool is_mode_named(const Target& target, const Target& effective) {
   if (service.empty()) service = libpq_variable("PGSERVICE").value_or("");
   if (service.empty()) return false;
   for (const std::string& path :
-       {libpq_variable("PGSERVICEFILE").value_or(libpq_home() + "/.pg_service.conf"),
+       {libpq_variable("PGSERVICEFILE").value_or(home_directory() + "/.pg_service.conf"),
         libpq_variable("PGSYSCONFDIR").value_or(kSystemServiceDirectory) + "/pg_service.conf"})
     if (const std::optional<bool> names_mode = service_names_mode(path, service))
       return *names_mode;
