@@ -53,7 +53,7 @@ RULES = [
     # The other exceptions read what is not the URL of a server: a request line, a file name, free text.
     Rule(r'(?:find|starts_with)\("(?:https?)?://"', "use http::Address::parse or ServerUrl::parse",
          ("base/formats/server_url.cc", "net/http/server/internal/request_parser.cc", "server/common/jwt/issuer.cc",
-          "base/formats/safe_text.cc")),
+          "base/formats/safe_text.cc", "config/paths.cc")),
     Rule(r"\binet_(?:pton|ntop)\(", "use parse_ip_address or net::Endpoint"),
 
     # Following and authentication

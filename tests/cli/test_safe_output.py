@@ -83,7 +83,7 @@ def test_goaktd_repeats_no_misplaced_secret(folder):
         "goaktd --token hunter2 -phunter2 '--etcd.pasword hunter2'": "did you mean --etcd.password?",
         "goaktd --tracing.headers Authorization=Bearer hunter2": "lacks quotes",
         f"goaktd --state.engine {URL}": "postgres://<masked>@h/d",
-        "goaktd config check --tls.key $'-----BEGIN PRIVATE KEY-----\\nhunter2\\n-----END PRIVATE KEY-----'": "cannot be read",
+        "goaktd config check --tls.key $'-----BEGIN PRIVATE KEY-----\\nhunter2\\n-----END PRIVATE KEY-----'": "cannot read",
         "GOAKTD_ETCD_PASSWORD_FILE=hunter2 goaktd config check": "cannot read",
         "goaktd config show --changed --discovery.consul.address 'http://h:1?token=hunter2&dc=a'": "token=<masked>&dc=a",
         "goaktd config check a.json": "line 1",

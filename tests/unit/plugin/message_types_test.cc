@@ -199,7 +199,7 @@ TEST_CASE("a missing folder is an error only if it is configured") {
   CHECK(MessageTypes::load(""));
   const auto named = MessageTypes::load("/no/such/folder");
   REQUIRE(!named);
-  has(named.error().message(), "plugins.proto-dir: /no/such/folder: cannot read this directory");
+  has(named.error().message(), "plugins.proto-dir: cannot read /no/such/folder: No such file");
 }
 
 TEST_CASE("an invalid descriptor set is rejected with its name and the reason") {
