@@ -74,7 +74,7 @@
   X(actor_queries, delayed) \
   X(name_messages, refused) \
   X(held_messages, refused) \
-  X(placement_rules, refused) \
+  X(record_size, refused) \
   X(known_singletons, refused) \
   X(singleton_reporters, evicted) \
   X(leaving_go_nodes, evicted) \

@@ -32,6 +32,7 @@
 #include "goakt/cluster/placement/io/reconciler.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/records/records.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/cluster/topics/remote_topics.h"
 #include "goakt/config/node_keys.h"
@@ -41,7 +42,7 @@
 #include "goakt/node/app_interface.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/paused_members.h"
-#include "goakt/node/internal/rules_backup.h"
+#include "goakt/node/internal/record_journals.h"
 #include "goakt/node/internal/split_brain.h"
 #include "goakt/node/internal/start_wait.h"
 #include "goakt/node/remoting.h"
@@ -244,14 +245,15 @@ Status ClusterServices::open(Environment environment, Stages& stages) {
   const Stage lease_entry =
       only_if(has_lease, {"lease entry", [this] { return await_store_lease(); }});
   const Stage status{"own status", [this] { update_status(); }};
-  const Stage rules{"rules", [this] { return restore_rules(); }};
+  const Stage kept_records{"records", [this] { return open_records(); },
+                           [this] { records_->close(); }};
   GOAKT_CHECK(stages.start({
       {"replication", [this] { crdt::replicate_with(system_, view_); }},
       {"cluster state", [this] { watch_->follow(view_); }, [this] { watch_->follow(nullptr); }},
   }));
   return stages.start({
       status,
-      only_if(!has_lease, rules),
+      only_if(!has_lease, kept_records),
       {"names", [this] { create_registry(); }, [this] { close_registry(); }},
       {"acceptance", [this] { return await_acceptance(); }},
       {"session", [this] { return await_lease(); }},
@@ -259,10 +261,17 @@ Status ClusterServices::open(Environment environment, Stages& stages) {
       // The database serves this node only now that the cluster has accepted it.
       lease_entry,
       only_if(has_lease, status),
-      only_if(has_lease, rules),
+      only_if(has_lease, kept_records),
       {"directory", [this] { open_directory(); }},
       {"placement service", [this] { open_placement_service(); }, [this] { placement_->close(); }},
   });
+}
+
+Status ClusterServices::open_alone(Executor bulk, KeepWaiting keep_waiting, Stages& stages) {
+  environment_.bulk = std::move(bulk);
+  environment_.keep_waiting = std::move(keep_waiting);
+  return stages.start(
+      {{"records", [this] { return open_records(); }, [this] { records_->close(); }}});
 }
 
 Status ClusterServices::start_placement(Stages& stages) {
@@ -282,21 +291,32 @@ Status ClusterServices::start_moves(Stages& stages) {
   });
 }
 
-// Reads the backup before this node can get any work. If that fails, the node starts nevertheless,
-// and operations::Maintenance merges the backup later, as it does the rules of the other members.
-Status ClusterServices::restore_rules() {
-  rules_ = std::make_shared<cluster::SharedRules>(
-      environment_.store, cluster::OwnRules{view_->self_id(), self_.name},
-      make_rules_backup(system_, settings_), environment_.bulk);
-  const auto read = Completion<>::of([this](auto done) { rules_->sync_backup(std::move(done)); });
-  GOAKT_CHECK(await("the placement rules", [&](std::string& reason) -> Result<bool> {
-    reason = "the state database has not responded yet";
+// Reads them before this node can get any work. If that fails, the node starts nevertheless, and
+// the records try again.
+Status ClusterServices::open_records() {
+  records_ = std::make_shared<records::Records>(
+      record_journals(system_, settings_, environment_.store, environment_.store_lease), clock_,
+      environment_.bulk);
+  const auto read = std::make_shared<Completion<>>();
+  records_->open([read] { read->finish({}); });
+  Status opened = await("the cluster's records", [&](std::string& reason) -> Result<bool> {
+    reason = "the state database or the actor registry has not responded yet";
     return read->is_done();
-  }));
+  });
+  if (!opened)
+    records_->close();
+  else if (environment_.store)
+    adopt_rules();
+  return opened;
+}
+
+void ClusterServices::adopt_rules() {
+  rules_ = std::make_shared<cluster::SharedRules>(
+      records_, cluster::OwnRules{view_->self_id(), self_.name},
+      cluster::FormerRules{environment_.store, former_rules_files(system_, settings_)});
   const auto rules = rules_->cached();
   states_->change_own(
       [&](cluster::MemberStatus& status) { rules_->own().adopt(*rules, status, birthdate_); });
-  return {};
 }
 
 void ClusterServices::create_registry() {

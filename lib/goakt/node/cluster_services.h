@@ -44,6 +44,10 @@ namespace goakt::datacenter {
 class GrainRouter;
 }
 
+namespace goakt::records {
+class Records;
+}
+
 namespace goakt::node {
 
 class ActorPause;
@@ -121,6 +125,9 @@ class GOAKT_INTERNAL_API ClusterServices {
   // The stop releases all names and ends the lease, so that other nodes can start the actors again.
   // It waits a few seconds for the store; the remaining names become free when the lease expires.
   [[nodiscard]] Status open(Environment environment, Stages& stages);
+  // Takes the place of open() on a standalone node, which has only the records. Stop the executor
+  // after the stages.
+  [[nodiscard]] Status open_alone(Executor bulk, KeepWaiting keep_waiting, Stages& stages);
   // From now on, this node chooses the members for new actors and grains. Read the rules and the
   // states of the members first. Stop the actor system before these stages.
   [[nodiscard]] Status start_placement(Stages& stages);
@@ -154,6 +161,8 @@ class GOAKT_INTERNAL_API ClusterServices {
   // These require that open() has succeeded.
   cluster::ActorDirectory& directory() const { return *directory_; }
 
+  const std::shared_ptr<records::Records>& records() const { return records_; }
+
   cluster::SharedRules& rules() const { return *rules_; }
 
   cluster::ActorMover& mover() const { return *mover_; }
@@ -170,7 +179,8 @@ class GOAKT_INTERNAL_API ClusterServices {
   Status await_lease();
   Status await_same_store();
   Status await_store_lease();
-  Status restore_rules();
+  Status open_records();
+  void adopt_rules();
   void open_directory();
   void open_placement_service();
   void close_registry();
@@ -215,6 +225,7 @@ class GOAKT_INTERNAL_API ClusterServices {
   std::atomic<std::uint64_t> stopped_duplicates_{0};
   std::atomic<bool> is_halted_{false};
   std::shared_ptr<cluster::Registry> registry_;
+  std::shared_ptr<records::Records> records_;
   std::shared_ptr<cluster::SharedRules> rules_;
   std::unique_ptr<cluster::ActorMover> mover_;
   std::unique_ptr<cluster::RelocationService> relocator_;

@@ -156,6 +156,9 @@ class GOAKT_INTERNAL_API Node {
   // The program tells it when the node is ready, and when the process crashes.
   CrashLogStore& crashes() { return *crashes_; }
 
+  // See LocalNode::records().
+  records::Records& records() const { return local_.records(); }
+
   // Null if tracing is off.
   const telemetry::TraceExporter* trace_exporter() const { return trace_exporter_.get(); }
 
@@ -190,6 +193,7 @@ class GOAKT_INTERNAL_API Node {
   void follow_members();
   void leave();
   Status open_services();
+  Status open_services_alone();
   void share_crash_log();
   void start_maintenance();
   void publish_cluster();

@@ -105,6 +105,8 @@ Status Node::start() {
       {"kinds of grains", [this] { return plugin::register_grains(*system_, *kinds_); }},
       // As in GoAkt, the node stays a member until its actors have stopped.
       only_if(is_member, {"cluster", [this] { return join_cluster(); }}),
+      only_if(!is_member, {"single node", [this] { return open_services_alone(); }}),
+      {"own records", [this] { local_.set_records(*services_->records()); }},
       only_if(is_member, {"maintenance", [this] { start_maintenance(); }}),
       only_if(is_member, {"placement", [this] { return services_->start_placement(stages_); }}),
       actors,
@@ -295,6 +297,11 @@ void Node::leave() {
   membership_->leave(kLeaveTimeout);
 }
 
+Status Node::open_services_alone() {
+  bulk_ = std::make_unique<TaskThread>("goakt-bulk", ThreadRole::shared);
+  return services_->open_alone(bulk_->executor(), keep_waiting_, stages_);
+}
+
 Status Node::open_services() {
   return services_->open({.authority = store_->authority,
                           .client = remoting_->shared_client(),
@@ -367,6 +374,7 @@ void Node::start_maintenance() {
       .view = *services_->view(),
       .birthdate = birthdate_,
       .placement = services_->placement(),
+      .records = *services_->records(),
       .rules = services_->rules(),
       .mover = services_->mover(),
       .client = remoting_->client(),

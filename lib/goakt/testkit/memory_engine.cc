@@ -12,6 +12,7 @@
 #include "goakt/testkit/internal/memory_copy.h"
 #include "goakt/testkit/internal/memory_lease_server.h"
 #include "goakt/testkit/internal/memory_messages.h"
+#include "goakt/testkit/internal/memory_records.h"
 
 #include <algorithm>
 #include <deque>
@@ -96,6 +97,7 @@ struct Contents {
   std::int64_t forgotten = 0;  // the greatest key of a tombstone that has expired
   std::set<std::string> losses = {};
   std::map<std::string, std::vector<FailureRow>, std::less<>> failures = {};  // by `last_at`
+  std::map<std::string, MemoryRecords> records = {};                          // by cluster
   std::int64_t last_created = 0;
   std::int64_t last_event = 0;
 };
@@ -323,6 +325,19 @@ class MemoryConnection final : public Connection {
   Result<std::string> read_catalog() override { return ""; }
 
   Result<bool> replace_catalog(std::string_view, std::string_view) override { return true; }
+
+  Result<RecordPage> read_records(std::string_view cluster, RecordCursor known) override {
+    GOAKT_CHECK(guard());
+    MutexLock lock(db_->mutex);
+    return db_->records[std::string(cluster)].read(known);
+  }
+
+  Result<bool> append_records(std::string_view cluster, RecordCursor known, std::int64_t tag,
+                              std::span<const RecordRow> rows) override {
+    GOAKT_CHECK(guard());
+    MutexLock lock(db_->mutex);
+    return db_->records[std::string(cluster)].append(known, tag, rows);
+  }
 
   Status reassign(std::string_view) override { return {}; }
 

@@ -145,6 +145,21 @@ goakt_planted_fault(yields-without-balancing cluster/placement/io/grain_placer.c
 goakt_planted_fault(copies-in-one-zone cluster/dmap/ring.cc
   "zones_[holder] == zones_[candidate]" "false" --loss-of-zone)
 
+# The records.
+set(replica cluster/records/replica.cc)
+goakt_planted_fault(members-not-told-of-change cluster/records/records.cc
+  "&link == &database_ && !rows.empty()" "false" --records-in-outage)
+goakt_planted_fault(outdated-change-committed cluster/records/snapshot.cc
+  "former != present" "false" --records-in-etcd)
+goakt_planted_fault(cordon-needs-database cluster/records/records.cc
+  "std::ranges::count(writes, InOutage::refused, &Row::in_outage) != 0" "true" --records-in-outage)
+goakt_planted_fault(lost-records-not-written ${replica}
+  "present.contains({row.kind, key})" "true" --records-without-database)
+goakt_planted_fault(removal-not-merged cluster/records/row.cc
+  "is_left_newer != includes_version(right, left)" "false" --records-without-database)
+goakt_planted_fault(datacenters-share-records node/internal/record_journals.cc
+  "settings.get(config::kDatacenterName)" "std::string()" --records-of-datacenters)
+
 # Datacenters and splits.
 goakt_planted_fault(silent-datacenter-forgotten cluster/lease/lease_policy.cc
   "stored_.rows.size() < kMaxKeptRows" "false" --return-with-empty-control-plane)

@@ -28,5 +28,6 @@ std::vector<Scenario> random_faults();
 std::vector<Scenario> drain_scenarios();
 std::vector<Scenario> work_scenarios();
 std::vector<Scenario> zone_scenarios();
+std::vector<Scenario> record_scenarios();
 
 }  // namespace sim::goaktd

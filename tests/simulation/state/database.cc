@@ -104,6 +104,15 @@ class Database::Attempt final : public db::Connection {
 
   Result<std::string> owner() override { return not_for_nodes(); }
 
+  Result<db::RecordPage> read_records(std::string_view, db::RecordCursor) override {
+    return not_for_nodes();
+  }
+
+  Result<bool> append_records(std::string_view, db::RecordCursor, std::int64_t,
+                              std::span<const db::RecordRow>) override {
+    return not_for_nodes();
+  }
+
   Result<std::string> read_catalog() override { return not_for_nodes(); }
 
   Result<bool> replace_catalog(std::string_view, std::string_view) override {

@@ -41,19 +41,23 @@ TEST_CASE("the database restores weights and cordons, but neither drains nor rem
   CHECK((status(cluster, 1).state == NodeState::active));
 }
 
-TEST_CASE("rules are saved and restored as soon as the database returns") {
+TEST_CASE("without the database, only cordons change, and they are saved when it returns") {
   TestCluster cluster(1, {.nodes = 1}, [](goakt::Plugin&) {});
-  const auto is_saved = [&] { return maintenance(cluster, 0).rules().backup_problem().empty(); };
-  cluster.disconnect_database(0);
+  const auto is_saved = [&] {
+    return ClusterAccess::process(cluster, 0).services().records()->unsaved_reason().empty();
+  };
   REQUIRE(maintenance(cluster, 0).set_weight(7).has_value());
-  cluster.run_until([&] { return !is_saved(); });
+  cluster.disconnect_database(0);
+  CHECK(!maintenance(cluster, 0).set_weight(8).has_value());
+  REQUIRE(maintenance(cluster, 0).cordons().cordon({}).has_value());
+  CHECK(status(cluster, 0).weight == 7);
+  CHECK(!is_saved());
   cluster.heal();
   cluster.run_until(is_saved);
 
   cluster.disconnect_database(0);
   lose_all_but_the_database(cluster);
   CHECK(status(cluster, 0).weight == 100);
-  REQUIRE(maintenance(cluster, 0).cordons().cordon({}).has_value());
   cluster.heal();
   cluster.run_until([&] { return status(cluster, 0).weight == 7; });
   CHECK((status(cluster, 0).state == NodeState::cordoned));

@@ -89,7 +89,7 @@ TEST_CASE("each run of a stored schedule is sent once while members crash and re
         schedules["child"].target = "parent/child";
         advance_to(-5s);
         change_rules(cluster, [&](PlacementRules& rules) {
-          rules.schedules = schedules;
+          for (const auto& [name, rule] : schedules) rules.schedules[name] = rule;
           return true;
         });
 

@@ -4,7 +4,6 @@
 #include "goakt/cluster/members/member_status.h"
 #include "goakt/cluster/placement/placement_rules.h"
 
-#include <map>
 #include <string>
 
 namespace goakt::cluster {
@@ -17,14 +16,14 @@ struct OwnRules {
 
   // Returns null if there is no such rule.
   template <class Rule>
-  const Rule* find(const std::map<std::string, Rule>& by_node) const {
+  const Rule* find(const SharedMap<Rule>& by_node) const {
     const auto found = by_node.find(by_node.contains(id.text()) ? id.text() : name);
     return found == by_node.end() ? nullptr : &found->second;
   }
 
   // Returns false if there was no such rule.
   template <class Rule>
-  bool erase(std::map<std::string, Rule>& by_node) const {
+  bool erase(SharedMap<Rule>& by_node) const {
     return by_node.erase(id.text()) + by_node.erase(name) != 0;
   }
 

@@ -3,7 +3,6 @@
 #include "goakt/cluster/members/member_status.h"
 #include "goakt/cluster/placement/journal_entry.h"
 #include "goakt/cluster/placement/move_progress.h"
-#include "goakt/cluster/placement/placement_rules.h"
 #include "goakt/durable/storage/marks/marks_json.h"
 
 #include <algorithm>
@@ -55,14 +54,6 @@ static std::string to_json_text(const NodeMeta& node) {
 
 static void from_json_text(const std::string& text, NodeMeta& node) {
   node = NodeMeta::parse(text).value_or(NodeMeta());
-}
-
-static auto to_json_text(Strategy strategy) {
-  return to_string(strategy);
-}
-
-static void from_json_text(const std::string& text, Strategy& strategy) {
-  strategy = parse_strategy(text).value_or(Strategy::unset);
 }
 
 static std::string to_json_text(const NodeAddress& node) {
@@ -131,69 +122,6 @@ static void json_fields(json_struct::Is<MemberStatus> auto& status, auto field) 
   field("marks", status.marks);
 }
 
-static void json_fields(json_struct::Is<PlacementPolicy> auto& policy, auto field) {
-  field("strategy", policy.strategy);
-  field("role", policy.role);
-  field("exclude", policy.exclude);
-  field("version", policy.version);
-}
-
-static void json_fields(json_struct::Is<Cordon> auto& cordon, auto field) {
-  field("reason", cordon.reason);
-  field("by", cordon.by);
-}
-
-static void json_fields(json_struct::Is<ScheduleRule> auto& schedule, auto field) {
-  field("target", schedule.target);
-  field("at_ms", schedule.at_ms);
-  field("every_ms", schedule.every_ms);
-  field("cron", schedule.cron);
-  field("zone", schedule.zone);
-  field("is_paused", schedule.is_paused);
-  field("type", schedule.type);
-  field("raw", schedule.raw);
-  field("meta", schedule.meta);
-}
-
-static void json_fields(json_struct::Is<RebalanceOptions> auto& options, auto field) {
-  field("kind", options.kind);
-  field("max_moves", options.max_moves);
-  field("tolerance", options.tolerance);
-  field("concurrency", options.concurrency);
-  field("min_age_ms", options.min_age_ms);
-}
-
-static void json_fields(json_struct::Is<RebalanceClaim> auto& claim, auto field) {
-  field("owner", claim.owner);
-  field("birthdate", claim.birthdate);
-  field("by", claim.by);
-  field("options", claim.options);
-}
-
-static void json_fields(json_struct::Is<RuleStamp> auto& stamp, auto field) {
-  field("time", stamp.time);
-  field("writer", stamp.writer);
-  field("discarded", stamp.discarded);
-  field("revision", stamp.revision);
-}
-
-static void json_fields(json_struct::Is<RuleWriter> auto& writer, auto field) {
-  field("changed", writer.changed);
-  field("removed", writer.removed);
-}
-
-static void json_fields(json_struct::Is<PlacementRules> auto& rules, auto field) {
-  field("policies", rules.policies);
-  field("pins", rules.pins);
-  field("weights", rules.weights);
-  field("cordons", rules.cordons);
-  field("schedules", rules.schedules);
-  field("rebalance", rules.rebalance);
-  field("revision", rules.revision);
-  field("stamps", rules.stamps);
-  field("writers", rules.writers);
-}
-
 static void json_fields(json_struct::Is<PlannedMove> auto& move, auto field) {
   field("name", move.name);
   field("from", move.from);
@@ -224,53 +152,6 @@ std::optional<MemberStatus> MemberStatus::decode(std::string_view text) {
     return std::nullopt;
   status->work = plausible_work(status->work);
   return status;
-}
-
-// Release 3.0 drops unknown keys whenever it rewrites the rules, and keeps their stamps, so no
-// merge would notice the loss. Zone rules are therefore stored in `exclude`, as entries that name
-// no node. Release 3.0 shows and keeps those, and they have no effect on its choices.
-static constexpr std::string_view kPreferredZoneEntry = "node-zone/prefer/";
-static constexpr std::string_view kExcludedZoneEntry = "node-zone/exclude/";
-static constexpr std::string_view kZoneSpreadEntry = "node-zone/spread";
-
-static void pack_zone_rules(PlacementPolicy& policy) {
-  for (const std::string& zone : policy.zones.prefer)
-    policy.exclude.push_back(std::string(kPreferredZoneEntry) + zone);
-  for (const std::string& zone : policy.zones.exclude)
-    policy.exclude.push_back(std::string(kExcludedZoneEntry) + zone);
-  if (policy.zones.spreads) policy.exclude.emplace_back(kZoneSpreadEntry);
-}
-
-static void unpack_zone_rules(PlacementPolicy& policy) {
-  for (std::string& entry : std::exchange(policy.exclude, {})) {
-    if (entry.starts_with(kPreferredZoneEntry))
-      policy.zones.prefer.push_back(entry.substr(kPreferredZoneEntry.size()));
-    else if (entry.starts_with(kExcludedZoneEntry))
-      policy.zones.exclude.push_back(entry.substr(kExcludedZoneEntry.size()));
-    else if (entry == kZoneSpreadEntry)
-      policy.zones.spreads = true;
-    else
-      policy.exclude.push_back(std::move(entry));
-  }
-}
-
-std::string PlacementRules::encode() const {
-  PlacementRules stored = *this;
-  for (auto& [kind, policy] : stored.policies) pack_zone_rules(policy);
-  return json_struct::write(stored).dump();
-}
-
-std::optional<PlacementRules> PlacementRules::decode(std::string_view text) {
-  auto rules = json_struct::parse<PlacementRules>(text);
-  if (!rules) return std::nullopt;
-  // Up to release 2.0, whose stamps have no revision, `rr` was the default and had no effect.
-  for (auto& [kind, policy] : rules->policies) {
-    const auto set = rules->stamps.find("kind/" + kind);
-    const bool is_old = set == rules->stamps.end() || set->second.revision == 0;
-    if (is_old && policy.strategy == Strategy::round_robin) policy.strategy = Strategy::unset;
-    unpack_zone_rules(policy);
-  }
-  return rules;
 }
 
 std::string JournalEntry::encode() const {

@@ -2,13 +2,13 @@
 
 #include "goakt/base/formats/timestamp.h"
 #include "goakt/base/formats/type_names.h"
+#include "goakt/base/random.h"
+#include "goakt/cluster/records/rule_kinds.h"
+#include "goakt/cluster/records/snapshot.h"
 
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <functional>
-#include <set>
-#include <tuple>
 #include <utility>
 
 namespace goakt::cluster {
@@ -17,19 +17,6 @@ namespace {
 
 constexpr std::array<std::string_view, 7> kStrategyWords = {
     "rr", "random", "local", "least-load", "weighted", "hash", "default"};
-
-const std::string kPolicyScope = "kind/";
-const std::string kPinScope = "actor/";
-const std::string kWeightScope = "weight/";
-
-// Calls `visit` with each map of rules, and the prefix of its keys in PlacementRules::stamps.
-void for_each_rule_table(auto visit) {
-  visit(&PlacementRules::policies, kPolicyScope);
-  visit(&PlacementRules::pins, kPinScope);
-  visit(&PlacementRules::weights, kWeightScope);
-  visit(&PlacementRules::cordons, "cordon/");
-  visit(&PlacementRules::schedules, "schedule/");
-}
 
 std::string rule_text(const PlacementPolicy& policy) {
   std::string text = "strategy " + std::string(to_string(policy.strategy));
@@ -77,57 +64,22 @@ std::string rule_text_beside(const ScheduleRule& schedule, const ScheduleRule& o
   return rule_text(schedule) + (has_same_message ? "" : ", another message");
 }
 
-bool knows_change(const PlacementRules& rules, const RuleStamp& stamp) {
-  const auto writer = rules.writers.find(stamp.writer);
-  return writer != rules.writers.end() && writer->second.changed >= stamp.time;
-}
-
-// Merges one map of `other`, and its stamps. The writers must not be merged yet.
+// Returns nothing if the rivals differ from the rule only in what operators do not see.
 template <class Rule>
-void merge_rules(PlacementRules& own, const PlacementRules& other,
-                 std::map<std::string, Rule> PlacementRules::*table, const std::string& scope) {
-  std::erase_if(own.*table, [&](const auto& rule) {
-    const std::string key = scope + rule.first;
-    const bool is_removed =
-        !(other.*table).contains(rule.first) && knows_change(other, own.stamps.at(key));
-    if (is_removed) own.stamps.erase(key);
-    return is_removed;
-  });
-  for (const auto& [name, rule] : other.*table) {
-    const std::string key = scope + name;
-    const RuleStamp& theirs = other.stamps.at(key);
-    if (!(own.*table).contains(name)) {
-      if (knows_change(own, theirs)) continue;
-      (own.*table)[name] = rule;
-      own.stamps[key] = theirs;
-      continue;
-    }
-    RuleStamp& ours = own.stamps.at(key);
-    const bool we_know = knows_change(own, theirs);
-    const bool they_know = knows_change(other, ours);
-    const bool is_concurrent = !we_know && !they_know;
-    Rule& kept = (own.*table)[name];
-    std::string discarded = rule_text_beside(rule, kept);
-    // A copy that alone knows both changes decides, because stamps of release 2.0 have no revision.
-    if (std::tie(we_know, ours.revision, ours.time, ours.writer, ours.discarded) <
-        std::tie(they_know, theirs.revision, theirs.time, theirs.writer, theirs.discarded)) {
-      discarded = rule_text_beside(std::exchange(kept, rule), rule);
-      ours = theirs;
-    }
-    if (is_concurrent && discarded != rule_text(kept)) ours.discarded = std::move(discarded);
-  }
+std::optional<PlacementRules::Conflict> conflict_of(const records::Record<Rule>& record) {
+  std::string discarded;
+  for (const Rule& rival : record.rivals)
+    if (const std::string text = rule_text_beside(rival, record.value);
+        text != rule_text(record.value))
+      discarded += (discarded.empty() ? "" : " and ") + text;
+  if (discarded.empty()) return std::nullopt;
+  return PlacementRules::Conflict{rule_text(record.value), discarded};
 }
 
-void forget_idle_writers(PlacementRules& rules) {
-  if (rules.writers.size() <= PlacementRules::kMaxIdleWriters) return;
-  std::set<std::string_view> with_rules;
-  for (const auto& [key, stamp] : rules.stamps) with_rules.insert(stamp.writer);
-  std::vector<std::pair<std::uint64_t, std::string>> idle;
-  for (const auto& [id, writer] : rules.writers)
-    if (!with_rules.contains(id)) idle.emplace_back(std::max(writer.changed, writer.removed), id);
-  std::ranges::sort(idle, std::greater());
-  for (std::size_t i = PlacementRules::kMaxIdleWriters; i < idle.size(); ++i)
-    rules.writers.erase(idle[i].second);
+// It takes a snapshot or a transaction.
+std::uint64_t changes_counted(auto& source, const records::Kind<ChangeCount>& kind) {
+  const auto record = source.get(kind, kOnlyRecord);
+  return record ? record->value.count : 0;
 }
 
 }  // namespace
@@ -143,7 +95,7 @@ std::optional<Strategy> parse_strategy(std::string_view word) {
 }
 
 std::string PlacementRules::shown_key(const std::string& key) {
-  return key.starts_with(kPinScope + "grain/") ? key.substr(kPinScope.size()) : key;
+  return key.starts_with("actor/grain/") ? key.substr(key.find('/') + 1) : key;
 }
 
 const PlacementPolicy* PlacementRules::policy_of(std::string_view kind) const {
@@ -163,71 +115,68 @@ std::string_view PlacementRules::pin_of(const std::string& actor) const {
   return found == pins.end() ? std::string_view() : found->second;
 }
 
-void PlacementRules::set_policy(const std::string& kind, PlacementPolicy policy) {
-  policies[kind] = std::move(policy);
-  stamps.erase(kPolicyScope + kind);
+void PlacementRules::replace(const PlacementRules& wanted) {
+  const PlacementRules before = *this;
+  for_each_rule_table([&](auto table, const auto&, const std::string& scope) {
+    const auto take = [&](const std::string& name, const auto* own, const auto* rule) {
+      if (rule == nullptr)
+        (this->*table).erase(name);
+      else if (own == nullptr || *own != *rule)
+        (this->*table)[name] = *rule;
+    };
+    (wanted.*table).for_each_change(before.*table, take);
+    for (const auto& entry : wanted.*table)
+      if (conflicts.contains(scope + entry.first)) (this->*table)[entry.first] = entry.second;
+  });
+  conflicts.clear();
 }
 
-void PlacementRules::set_pin(const std::string& actor, std::string node) {
-  pins[actor] = std::move(node);
-  stamps.erase(kPinScope + actor);
-}
-
-void PlacementRules::set_weight(const std::string& node, int weight) {
-  weights[node] = weight;
-  stamps.erase(kWeightScope + node);
-}
-
-void PlacementRules::stamp(const PlacementRules& before, const std::string& writer,
-                           std::uint64_t now) {
-  for (const Difference& change : changes_since(before))
-    if (!change.after.empty()) stamps.erase(change.rule);
-  for (const auto& [id, known] : writers) now = std::max(now, known.changed + 1);
-  auto earlier = std::exchange(stamps, {});
-  const auto stamp_rule = [&](const std::string& key) {
-    if (auto unchanged = earlier.extract(key)) {
-      stamps.insert(std::move(unchanged));
-    } else {
-      stamps[key] = {.time = now, .writer = writer, .revision = before.revision + 1};
-      writers[writer].changed = now;
+void PlacementRules::follow(const records::Snapshot& before, const records::Snapshot& after) {
+  for_each_rule_table([&](auto table, const auto& kind, const std::string& scope) {
+    for (const std::string& name : after.changed_keys(kind.name, before)) {
+      conflicts.erase(scope + name);
+      (this->*table).erase(name);
+      const auto record = after.get(kind, name);
+      if (!record) continue;
+      (this->*table)[name] = record->value;
+      if (const auto conflict = conflict_of(*record)) conflicts[scope + name] = *conflict;
     }
-  };
-  for_each_rule_table([&](auto table, const std::string& scope) {
-    for (const auto& [name, rule] : this->*table) stamp_rule(scope + name);
   });
-  revision = before.revision + (stamps == before.stamps ? 0 : 1);
-  for (const auto& [key, removed] : earlier) writers[removed.writer].removed = now;
-  forget_idle_writers(*this);
+  const auto claim = after.get(kRebalanceClaims, kOnlyRecord);
+  rebalance = claim ? claim->value : RebalanceClaim();
+  revision = changes_counted(after, kRuleChanges) + changes_counted(after, kCordonChanges);
 }
 
-void PlacementRules::merge(const PlacementRules& other) {
-  const auto own_stamps = stamps;
-  for_each_rule_table(
-      [&](auto table, const std::string& scope) { merge_rules(*this, other, table, scope); });
-  for (const auto& [id, theirs] : other.writers) {
-    RuleWriter& ours = writers[id];
-    ours = {std::max(ours.changed, theirs.changed), std::max(ours.removed, theirs.removed)};
-  }
-  // A document that was read from either copy is stale if the merge has changed that copy.
-  revision = std::max(revision + (stamps == own_stamps ? 0 : 1),
-                      other.revision + (stamps == other.stamps ? 0 : 1));
-  forget_idle_writers(*this);
-}
-
-std::vector<PlacementRules::Conflict> PlacementRules::conflicts() const {
-  std::vector<Conflict> found;
-  for_each_rule_table([&](auto table, const std::string& scope) {
-    for (const auto& [name, rule] : this->*table)
-      if (const RuleStamp& set = stamps.at(scope + name); !set.discarded.empty())
-        found.push_back({scope + name, rule_text(rule), set.discarded});
+void PlacementRules::write(const PlacementRules& before, records::Transaction& transaction) const {
+  const records::Kind<ChangeCount>* counter = nullptr;
+  for_each_rule_table([&](auto table, const auto& kind, const std::string&) {
+    const auto store = [&](const std::string& name, const auto*, const auto* rule) {
+      if (rule != nullptr)
+        transaction.put(kind, name, *rule);
+      else
+        transaction.remove(kind, name);
+      if (counter != &kRuleChanges)
+        counter = kind.in_outage == records::InOutage::refused ? &kRuleChanges : &kCordonChanges;
+    };
+    (this->*table).for_each_change(before.*table, store);
   });
-  return found;
+  if (rebalance.owner.empty() && !before.rebalance.owner.empty())
+    transaction.remove(kRebalanceClaims, kOnlyRecord);
+  else if (rebalance != before.rebalance)
+    transaction.put(kRebalanceClaims, kOnlyRecord, rebalance);
+  if (counter == nullptr) return;
+  // Reading both counts makes the transaction depend on all rules, without listing them.
+  const std::uint64_t total =
+      changes_counted(transaction, kRuleChanges) + changes_counted(transaction, kCordonChanges);
+  const std::uint64_t added = std::max(revision, total + 1) - total;
+  transaction.put(*counter, kOnlyRecord,
+                  ChangeCount{changes_counted(transaction, *counter) + added, Rng::entropy()});
 }
 
 std::vector<PlacementRules::Difference> PlacementRules::changes_since(
     const PlacementRules& before) const {
   std::vector<Difference> found;
-  for_each_rule_table([&](auto table, const std::string& scope) {
+  for_each_rule_table([&](auto table, const auto&, const std::string& scope) {
     for (const auto& [name, rule] : before.*table)
       if (!(this->*table).contains(name)) found.push_back({scope + name, rule_text(rule), ""});
     for (const auto& [name, rule] : this->*table) {

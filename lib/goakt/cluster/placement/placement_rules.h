@@ -2,14 +2,20 @@
 
 #include "goakt/base/export.h"
 #include "goakt/cluster/members/member_id.h"
+#include "goakt/cluster/records/shared_map.h"
 
-#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
+
+namespace goakt::records {
+class Snapshot;
+class Transaction;
+}  // namespace goakt::records
 
 namespace goakt::cluster {
 
@@ -116,95 +122,63 @@ struct RebalanceClaim {
   bool operator==(const RebalanceClaim&) const = default;
 };
 
-// Identifies the change that last set a placement rule, by its time and its writer. It is used to
-// merge copies of the PlacementRules.
-struct RuleStamp {
-  // In milliseconds since 1970, but later than all changes that its writer knew.
-  std::uint64_t time = 0;
-  // The process that has made the change.
-  std::string writer = {};
-  // Describes the concurrent change that a merge has discarded for this one, if there was one.
-  std::string discarded = {};
-  // The revision that the change has created.
-  std::uint64_t revision = 0;
-
-  bool operator==(const RuleStamp&) const = default;
-};
-
-// One entry of the version vector of PlacementRules. It says up to which time a copy of the rules
-// includes the changes that one process has made.
-struct RuleWriter {
-  // The copy reflects the changes of the writer up to this time.
-  std::uint64_t changed = 0;
-  // When one of its rules was last removed. The writers with the oldest times are forgotten first.
-  std::uint64_t removed = 0;
-
-  bool operator==(const RuleWriter&) const = default;
-};
-
 // The placement settings that operators have made for the cluster: policies, pins, weights, cordons
-// and schedules. They are stored together as one entry of the cluster's Store. Plain value.
+// and schedules. Each of them is stored as a record (records/rule_kinds.h). Plain value, which is
+// cheap to copy.
 //
 // A rule refers to a node by the node's name, so that it still applies if the address changes. If
 // the node has no name, the rule uses its id. Use is_named() to match a rule with a node.
 //
-// Two copies can be merged, because the rules form an observed-remove map (a CRDT) whose version
-// vector is `writers`. If a copy lacks a rule although its version vector covers the change that
-// set the rule, then the rule was removed. Removals therefore need no tombstones.
+// Where all rules are listed together, each has a scoped name: "kind/KIND", "actor/NAME",
+// "weight/NODE", "cordon/NODE" or "schedule/REFERENCE".
 struct GOAKT_INTERNAL_API PlacementRules {
-  // A rule that was removed can return from a copy that has missed the changes of so many writers.
-  static constexpr std::size_t kMaxIdleWriters = 256;
   // The policy under this name applies to all kinds without one of their own.
   static constexpr const char* kDefault = "default";
 
-  // By kind, in lower case.
-  std::map<std::string, PlacementPolicy> policies = {};
-  // The name of a node by the name of an actor, or by GrainId::text().
-  std::map<std::string, std::string> pins = {};
-  RebalanceClaim rebalance = {};
-  // Rises with each change of a rule. `rebalance` is not a rule.
-  std::uint64_t revision = 0;
-  // Both are by the name of a node, which shows them to the others in its MemberStatus.
-  std::map<std::string, int> weights = {};
-  std::map<std::string, Cordon> cordons = {};
-  // By reference.
-  std::map<std::string, ScheduleRule> schedules = {};
-  // By the key of a rule: "kind/KIND", "actor/NAME", "weight/NODE", "cordon/NODE" or
-  // "schedule/REFERENCE".
-  std::map<std::string, RuleStamp> stamps = {};
-  std::map<std::string, RuleWriter> writers = {};
-
-  // Rules are changed by editing the maps. These count as a change even if the rule stays as it
-  // is, which settles its conflict.
-  void set_policy(const std::string& kind, PlacementPolicy policy);
-  void set_pin(const std::string& actor, std::string node);
-  void set_weight(const std::string& node, int weight);
-  // Records that `writer` has turned `before` into these rules, and sets the revision. The writer
-  // must know all its earlier changes.
-  void stamp(const PlacementRules& before, const std::string& writer, std::uint64_t now);
-  // Adds the changes that only `other` knows. Of two concurrent changes of one rule, that with the
-  // higher revision wins, or else the later one; any other change wins over a removal. Rules that
-  // differ from the copy with the higher revision get a new one. Leaves `rebalance` as it is.
-  void merge(const PlacementRules& other);
-
+  // A rule that was set in two ways, for example on the two sides of a partition.
   struct Conflict {
-    std::string rule;  // a key of `stamps`
     std::string kept;
     std::string discarded;
+
+    bool operator==(const Conflict&) const = default;
   };
 
-  // Returns the rules for which a merge had to choose, and that have not been set since.
-  std::vector<Conflict> conflicts() const;
-
   struct Difference {
-    std::string rule;    // a key of `stamps`
+    std::string rule;    // a scoped name
     std::string before;  // empty if the rule is new
     std::string after;   // empty if it has been removed
   };
 
+  // By kind, in lower case.
+  SharedMap<PlacementPolicy> policies = {};
+  // The name of a node by the name of an actor, or by GrainId::text().
+  SharedMap<std::string> pins = {};
+  RebalanceClaim rebalance = {};
+  // Rises with each change of a rule. `rebalance` is not a rule.
+  std::uint64_t revision = 0;
+  // Both are by the name of a node, which shows them to the others in its MemberStatus.
+  SharedMap<int> weights = {};
+  SharedMap<Cordon> cordons = {};
+  // By reference.
+  SharedMap<ScheduleRule> schedules = {};
+  // By scoped name. Setting a rule settles its conflict, even if the rule stays as it is.
+  SharedMap<Conflict> conflicts = {};
+
+  void set_policy(const std::string& kind, PlacementPolicy policy) {
+    policies[kind] = std::move(policy);
+  }
+
+  void set_pin(const std::string& actor, std::string node) { pins[actor] = std::move(node); }
+
+  // Makes the rules those of `wanted`. It sets only those that differ or have a conflict.
+  void replace(const PlacementRules& wanted);
+  // Applies the changes between two states of the records, at the cost of those changes.
+  void follow(const records::Snapshot& before, const records::Snapshot& after);
+  // Writes what has been set or removed since `before`, of which these rules are a copy.
+  void write(const PlacementRules& before, records::Transaction& transaction) const;
   std::vector<Difference> changes_since(const PlacementRules& before) const;
 
-  // Returns a key of `stamps` as operators see it: the pin of a grain is "grain/KIND/NAME".
+  // Returns a scoped name as operators see it: the pin of a grain is "grain/KIND/NAME".
   static std::string shown_key(const std::string& key);
 
   // Returns null if no policy applies.
@@ -214,9 +188,6 @@ struct GOAKT_INTERNAL_API PlacementRules {
   // Returns the name of a node, or an empty text if the actor or grain is not pinned.
   std::string_view pin_of(const std::string& actor) const;
 
-  std::string encode() const;
-  // Returns nothing if the text is invalid.
-  static std::optional<PlacementRules> decode(std::string_view text);
   bool operator==(const PlacementRules&) const = default;
 };
 

@@ -17,7 +17,7 @@ using Writer = std::uint64_t;
 
 // One version of a record of any kind, as it is stored and exchanged. Plain value.
 struct GOAKT_INTERNAL_API Row {
-  // A row forgets its oldest writers and rivals beyond this number.
+  // A row forgets its oldest writers, and further rivals, beyond this number.
   static constexpr std::size_t kMaxWriters = 16;
 
   std::string kind = {};
@@ -28,20 +28,19 @@ struct GOAKT_INTERNAL_API Row {
   std::vector<std::string> rivals = {};
   // The version vector: the last change of this record by each writer that this version includes.
   std::map<Writer, Revision> writers = {};
+  // When `value` was written, in milliseconds since 1970.
+  std::int64_t written_ms = 0;
   InOutage in_outage = InOutage::refused;
-
-  // Returns KIND/KEY.
-  std::string path() const { return kind + '/' + key; }
 
   Revision revision() const;
   // Records that `writer` has made this version from `former`, which is null for the first one.
-  void succeed(const Row* former, Writer writer, Revision revision);
+  void succeed(const Row* former, Writer writer, Revision next);
 
   bool operator==(const Row&) const = default;
 };
 
 // Returns the version that includes both. If neither includes the other, a value wins over a
-// removal, and else the one with the higher revision. The order of the arguments does not matter.
+// removal, and else the later one. The order of the arguments does not matter.
 GOAKT_INTERNAL_API Row merge(const Row& left, const Row& right);
 
 }  // namespace goakt::records

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/base/export.h"
-#include "goakt/base/shared_map.h"
 #include "goakt/cluster/records/kind.h"
 #include "goakt/cluster/records/row.h"
+#include "goakt/cluster/records/shared_map.h"
 
 #include <cstddef>
 #include <functional>

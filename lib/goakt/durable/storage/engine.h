@@ -9,6 +9,7 @@
 #include "goakt/durable/storage/index.h"
 #include "goakt/durable/storage/lease/lease_connection.h"
 #include "goakt/durable/storage/marks/assessment.h"
+#include "goakt/durable/storage/record_rows.h"
 #include "goakt/durable/storage/upkeep.h"
 
 #include <algorithm>
@@ -537,6 +538,15 @@ class Connection {
   virtual Result<std::string> read_catalog() = 0;
   // Returns false, and changes nothing, if another catalog than `expected` is stored.
   virtual Result<bool> replace_catalog(std::string_view expected, std::string_view replacement) = 0;
+
+  // -- Requests for the records of a cluster; see record_rows.h
+
+  // Returns the rows that later batches than `known` have written, as of one moment.
+  virtual Result<RecordPage> read_records(std::string_view cluster, RecordCursor known) = 0;
+  // Writes the rows in their order, as the next batch. Returns false, and changes nothing, unless
+  // `known` is the last one.
+  virtual Result<bool> append_records(std::string_view cluster, RecordCursor known,
+                                      std::int64_t tag, std::span<const RecordRow> rows) = 0;
 
   // -- Requests for failures; see failures/failure.h. They lock no row of an actor. A save that
   // removes the state of an actor also removes its failures.

@@ -2,15 +2,12 @@
 
 #include "goakt/durable/storage/batcher.h"
 #include "goakt/durable/storage/engine.h"
-#include "goakt/durable/storage/reserved_rows.h"
 
 #include <algorithm>
 #include <string_view>
 #include <variant>
 
 namespace goakt::storage {
-
-static_assert(WriteCheck::kTrialId.starts_with(kTrialRows.name));
 
 namespace {
 

@@ -2,6 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
+#include "goakt/base/text.h"
 
 #include <array>
 #include <string>
@@ -24,6 +25,12 @@ class WriteCheck {
  public:
   // All nodes use this row, so interrupted trials leave at most one.
   static constexpr std::string_view kTrialId = "goakt.trial/write";
+
+  // Takes a kind, or an id that begins with KIND/. Applications may not use that of kTrialId. Its
+  // row never has a state, so no list shows it.
+  static bool is_trial_kind(std::string_view id) {
+    return equal_ignoring_case(id.substr(0, id.find('/')), kTrialId.substr(0, kTrialId.find('/')));
+  }
 
   // Loads or saves that have been refused for `timeout` cause a trial.
   explicit WriteCheck(Duration timeout) : timeout_(timeout) {}

@@ -5,8 +5,8 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/durable/durable.h"
 #include "goakt/durable/storage/repair.h"
-#include "goakt/durable/storage/reserved_rows.h"
 #include "goakt/durable/storage/storage_client.h"
+#include "goakt/durable/storage/write_check.h"
 #include "goakt/durable/transactions/state_access.h"
 
 #include <array>
@@ -60,7 +60,7 @@ class PagePruner : public std::enable_shared_from_this<PagePruner> {
     const GrainId grain(row.id);
     // These rows belong to no grain, and there are few of them.
     const bool is_permanent =
-        grain.kind() == kOutboxKind || storage::find_reserved_kind(row.id) != nullptr;
+        grain.kind() == kOutboxKind || storage::WriteCheck::is_trial_kind(row.id);
     // A paused node may be cut off from the members that have the grains.
     const bool can_tell = system_.running() && !system_.pause.has_begun();
     if (is_permanent || !can_tell || row.age < min_age_) return done(true);

@@ -25,6 +25,10 @@ namespace goakt::dmap {
 class MapService;
 }
 
+namespace goakt::records {
+class Records;
+}
+
 namespace goakt::remote {
 class Client;
 }
@@ -42,6 +46,7 @@ struct Dependencies {
   const cluster::CurrentView& view;
   WallTime birthdate;
   cluster::PlacementService& placement;  // must be open
+  records::Records& records;
   cluster::SharedRules& rules;
   cluster::ActorMover& mover;
   remote::Client& client;

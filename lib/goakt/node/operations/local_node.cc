@@ -8,7 +8,9 @@ namespace goakt::operations {
 
 LocalNode::LocalNode(ActorSystem& system, const Kinds& kinds, const cluster::CurrentView& view,
                      WallTime birthdate, remote::Client* client)
-    : system_(system), kinds_(kinds), view_(view), birthdate_(birthdate), client_(client) {}
+    : system_(system), kinds_(kinds), view_(view), birthdate_(birthdate), client_(client) {
+  no_records_.close();
+}
 
 void LocalNode::set_cluster(const Cluster& joined) {
   cluster_.emplace(joined);

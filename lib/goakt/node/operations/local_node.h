@@ -4,6 +4,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/cluster/members/current_view.h"
+#include "goakt/cluster/records/records.h"
 #include "goakt/node/telemetry/log_level.h"
 #include "goakt/plugin/kinds.h"
 
@@ -85,6 +86,13 @@ class GOAKT_INTERNAL_API LocalNode {
   // Makes all components of the cluster visible at once. Call it once, when the node has joined.
   void set_cluster(const Cluster& joined);
 
+  // Call it once, when they have been opened.
+  void set_records(records::Records& opened) { records_ = &opened; }
+
+  // The records of the cluster, or of this standalone node. Until the start has opened them, they
+  // are empty, and all calls fail.
+  records::Records& records() const { return *records_; }
+
   ActorSystem& system() const { return system_; }
 
   const Kinds& kinds() const { return kinds_; }
@@ -138,6 +146,8 @@ class GOAKT_INTERNAL_API LocalNode {
   const cluster::CurrentView& view_;
   const WallTime birthdate_;
   remote::Client* const client_;
+  records::Records no_records_{{}, SystemClock::instance(), {}};
+  std::atomic<records::Records*> records_{&no_records_};
   std::optional<Cluster> cluster_;
   std::atomic<bool> has_joined_{false};
 };

@@ -26,21 +26,20 @@ Maintenance::~Maintenance() {
 }
 
 coro::Task<> Maintenance::open() {
-  // The first spawns already need both. After a failure, run() tries again.
+  // The first spawns already need both. After a failure, the records try again by themselves.
   static_cast<void>(co_await rules().fetch());
+  co_await rules().import_former_rules();
   cordons_.follow_rules();
   co_await placement().announce();
   runner_.strand().start(run());
   runner_.strand().start(schedules_.run());
-  runner_.strand().start(rules().keep_backup_current());
 }
 
 coro::Task<> Maintenance::run() {
   for (;;) {
     co_await runner_.strand().sleep(kMaintenanceInterval);
+    runner_.strand().start(rules().import_former_rules());
     cordons_.follow_rules();
-    co_await rules().repair();
-    runner_.strand().start(rules().refresh());
     co_await rebalancer_.tick();
   }
 }
@@ -53,7 +52,7 @@ void Maintenance::follow_rules() {
 void Maintenance::write_weight(int weight, cluster::PlacementRules& changed) const {
   deps_.rules.own().erase(changed.weights);
   if (weight != cluster::MemberStatus().weight)
-    changed.set_weight(deps_.view.name_of(deps_.view.self_id()), weight);
+    changed.weights[deps_.view.name_of(deps_.view.self_id())] = weight;
 }
 
 coro::Task<OrProblem<void>> Maintenance::store_weight(int weight) {

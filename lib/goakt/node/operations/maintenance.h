@@ -18,8 +18,7 @@ namespace goakt::operations {
 
 // The entry point for the operations with which operators take a member out of service and control
 // where actors run. It owns the classes that carry them out, and starts moves of actors. It also
-// keeps this node's copy of the placement rules current; these are the cluster-wide rules that
-// operators have set, such as cordons and node weights. Thread-safe.
+// gives this node the cordon and the weight that the placement rules have for it. Thread-safe.
 class GOAKT_INTERNAL_API Maintenance {
  public:
   // Reads the rules and the states of the members.

@@ -4,6 +4,7 @@
 #include "goakt/actor/ports/directory.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/timers/scheduled_send.h"
+#include "goakt/base/assert.h"
 #include "goakt/base/formats/cron.h"
 #include "goakt/base/formats/stored_cron.h"
 #include "goakt/base/text.h"
@@ -143,28 +144,48 @@ coro::Task<> StoredSchedules::run() {
     if (schedules_.empty() || !may_send()) continue;
     const Status made = co_await run_due();
     if (!made) {
-      deps_.log.log(LogLevel::warn, "schedules wait for the actor registry", made.error());
+      deps_.log.log(LogLevel::warn, "schedules wait for the actor registry or the database",
+                    made.error());
       continue;
     }
-    const WallTime now = deps_.clock.wall();
-    for (const auto& [reference, progress] : schedules_)
-      if (progress.due) pause = std::clamp<Duration>(*progress.due - now, Duration::zero(), pause);
+    if (!agenda_.empty())
+      pause = std::clamp<Duration>(agenda_.begin()->first - deps_.clock.wall(), Duration::zero(),
+                                   pause);
   }
 }
 
 void StoredSchedules::follow_rules() {
-  const auto rules = deps_.rules.cached();
-  std::erase_if(schedules_, [&](const auto& known) {
-    const auto current = rules->schedules.find(known.first);
-    return current == rules->schedules.end() || current->second != known.second.rule;
-  });
-  for (const auto& [reference, rule] : rules->schedules) {
-    if (rule.is_paused || schedules_.contains(reference)) continue;
-    schedules_.emplace(reference, Progress{rule, next_run(rule, deps_.clock.wall())});
-    if (const auto zone = zone_of_rule(rule); !zone)
+  const WallTime now = deps_.clock.wall();
+  const auto follow = [&](const std::string& reference, const cluster::ScheduleRule* before,
+                          const cluster::ScheduleRule* rule) {
+    if (before != nullptr && rule != nullptr && *before == *rule) return;
+    if (const auto known = schedules_.extract(reference))
+      agenda_.erase({known.mapped().listed_at, reference});
+    if (rule == nullptr || rule->is_paused) return;
+    list(reference, schedules_[reference] = Progress{*rule, next_run(*rule, now)}, now);
+    if (const auto zone = zone_of_rule(*rule); !zone)
       deps_.log.log(LogLevel::warn, "this node cannot run a schedule", zone.error(),
                     {{"schedule", reference}});
+  };
+  const auto former = std::exchange(followed_, deps_.rules.cached()->schedules);
+  followed_.for_each_change(former, follow);
+  GOAKT_ASSERT(agenda_.size() == schedules_.size());
+}
+
+// A schedule without a further run is looked at until remove_finished() has removed it.
+void StoredSchedules::list(const std::string& reference, Progress& progress, WallTime now) {
+  agenda_.erase({progress.listed_at, reference});
+  progress.listed_at = progress.due.value_or(now + kScheduleCheckInterval);
+  agenda_.emplace(progress.listed_at, reference);
+}
+
+std::vector<std::string> StoredSchedules::listed_until(WallTime now) const {
+  std::vector<std::string> references;
+  for (const auto& [time, reference] : agenda_) {
+    if (time > now) break;
+    references.push_back(reference);
   }
+  return references;
 }
 
 // A node that is about to stop could lose the message of a run that it has won.
@@ -182,21 +203,25 @@ bool StoredSchedules::may_send() const {
 
 coro::Task<Status> StoredSchedules::run_due() {
   const WallTime now = deps_.clock.wall();
-  const auto needs_claim = [now](const auto& known) {
-    return known.second.is_due(now) && known.second.needs_claim();
+  const auto needs_claim = [this, now](const std::string& reference) {
+    const Progress& progress = schedules_.at(reference);
+    return progress.is_due(now) && progress.needs_claim();
   };
   // The cached rules may still have a schedule that was cancelled or paused through another member.
-  if (std::ranges::any_of(schedules_, needs_claim)) {
+  if (std::ranges::any_of(listed_until(now), needs_claim)) {
     auto current = co_await deps_.rules.fetch();
     if (!current) co_return unexpected(std::move(current).error());
     follow_rules();
   }
+  const std::vector<std::string> references = listed_until(now);
   std::vector<coro::Pending<Status>> runs;
-  for (auto& [reference, progress] : schedules_)
-    if (progress.is_due(now) && !is_one_time(progress.rule))
+  for (const std::string& reference : references)
+    if (Progress& progress = schedules_.at(reference);
+        progress.is_due(now) && !is_one_time(progress.rule))
       runs.push_back(strand_.spawn(run_recurring(reference, progress, now)));
   for (auto& each : runs) static_cast<void>(co_await each);
-  co_return co_await remove_finished(now);
+  for (const std::string& reference : references) list(reference, schedules_.at(reference), now);
+  co_return co_await remove_finished(references, now);
 }
 
 coro::Task<Status> StoredSchedules::run_recurring(const std::string& reference, Progress& progress,
@@ -221,9 +246,11 @@ coro::Task<Status> StoredSchedules::run_recurring(const std::string& reference, 
 }
 
 // A claim would expire, and a one-time message must also be sent after an outage of any length.
-coro::Task<Status> StoredSchedules::remove_finished(WallTime now) {
+coro::Task<Status> StoredSchedules::remove_finished(const std::vector<std::string>& references,
+                                                    WallTime now) {
   std::map<std::string, cluster::ScheduleRule> finished;
-  for (const auto& [reference, progress] : schedules_) {
+  for (const std::string& reference : references) {
+    const Progress& progress = schedules_.at(reference);
     // Other members may still be about to make the last run of a cron expression, and may know a
     // time zone that this one lacks.
     const bool has_expired = !progress.due && zone_of_rule(progress.rule) &&

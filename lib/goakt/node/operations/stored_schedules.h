@@ -9,7 +9,10 @@
 #include <chrono>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
+#include <vector>
 
 namespace goakt::operations {
 
@@ -53,6 +56,8 @@ class GOAKT_INTERNAL_API StoredSchedules {
     // One claim covers all runs within a second, which bounds the load of short intervals.
     std::chrono::sys_seconds claimed = std::chrono::sys_seconds::min();
     bool has_won = false;
+    // Its time in `agenda_`.
+    WallTime listed_at{};
 
     bool is_due(WallTime now) const { return due && *due <= now; }
 
@@ -60,17 +65,24 @@ class GOAKT_INTERNAL_API StoredSchedules {
   };
 
   void follow_rules();
+  // Puts the schedule on the agenda, or moves it there.
+  void list(const std::string& reference, Progress& progress, WallTime now);
+  // Returns the references whose times on the agenda have come.
+  std::vector<std::string> listed_until(WallTime now) const;
   bool may_send() const;
   // Makes the runs that are due. After an error, the others remain due.
   coro::Task<Status> run_due();
   coro::Task<Status> run_recurring(const std::string& reference, Progress& progress, WallTime now);
-  coro::Task<Status> remove_finished(WallTime now);
+  coro::Task<Status> remove_finished(const std::vector<std::string>& references, WallTime now);
   void send(const std::string& reference, const cluster::ScheduleRule& rule);
 
   const Dependencies& deps_;
   coro::Strand& strand_;
   coro::Notification changed_;
+  SharedMap<cluster::ScheduleRule> followed_;
   std::map<std::string, Progress> schedules_;  // by reference
+  // When each of them needs attention next, so that no step looks at the others.
+  std::set<std::pair<WallTime, std::string>> agenda_;
 };
 
 }  // namespace goakt::operations

@@ -255,6 +255,7 @@ void Process::start_maintenance() {
       .view = *services_->view(),
       .birthdate = birthdate_,
       .placement = services_->placement(),
+      .records = *services_->records(),
       .rules = services_->rules(),
       .mover = services_->mover(),
       .client = *client_,

@@ -253,6 +253,22 @@ class SimulatedConnection final : public Connection {
     return call(Access::write, &Connection::replace_catalog, expected, replacement);
   }
 
+  Result<RecordPage> read_records(std::string_view cluster, RecordCursor known) override {
+    return call(Access::read, &Connection::read_records, cluster, known);
+  }
+
+  Result<bool> append_records(std::string_view cluster, RecordCursor known, std::int64_t tag,
+                              std::span<const RecordRow> rows) override {
+    Mark mark;
+    auto is_appended = guarded(Access::write, [&](PostgresServer::Data& data) -> Result<bool> {
+      GOAKT_CHECK(session_.known()->check_commit(session_.server().id));
+      mark = data.marks.raise(session_.server().id, 1);
+      return data.tables->connect()->append_records(cluster, known, tag, rows);
+    });
+    if (is_appended) session_.known()->add({&mark, 1});
+    return is_appended;
+  }
+
   Status add_failures(std::span<const FailureRow> rows) override {
     return call(Access::write, &Connection::add_failures, rows);
   }

@@ -1,7 +1,6 @@
 #include "goakt/cluster/members/member_status.h"
 
 #include "goakt/base/formats/json.h"
-#include "goakt/cluster/placement/placement_rules.h"
 
 #include <doctest/doctest.h>
 
@@ -21,7 +20,7 @@ TEST_CASE("versions are ordered by their numbers") {
       CHECK((compare_versions(ordered[i], ordered[k]) == (i <=> k)));
 }
 
-TEST_CASE("statuses and rules are read as they were written") {
+TEST_CASE("a status is read as it was written") {
   const MemberStatus status{.id = "a:1",
                             .remoting = "a:2",
                             .birthdate = 3,
@@ -45,46 +44,15 @@ TEST_CASE("statuses and rules are read as they were written") {
                             .roles = {"api"},
                             .store_owner = "nyc"};
   CHECK((MemberStatus::decode(status.encode()) == status));
-  const PlacementRules rules{{{"cart", {Strategy::weighted, "api", {"a:1"}, 2}}},
-                             {{"cart-7", "b:1"}},
-                             {"a:1", 3, "alice", {.kind = "cart"}},
-                             4};
-  CHECK((PlacementRules::decode(rules.encode()) == rules));
 }
 
 TEST_CASE("an invalid status is rejected, and an unknown state gets no actors") {
   for (const char* text : {"", "[]", "1e300", "{}", R"({"id":7})", R"({"id":"a","weight":-1})"})
     CHECK_FALSE(MemberStatus::decode(text));
-  CHECK_FALSE(PlacementRules::decode(std::string(100'000, '[')));
+  CHECK_FALSE(MemberStatus::decode(std::string(100'000, '[')));
   const auto later = MemberStatus::decode(R"({"id":"a","state":"asleep","more":[1]})");
   REQUIRE(later);
   CHECK(later->state == NodeState::cordoned);
-}
-
-TEST_CASE("stored placement rules keep their JSON form, and numbers that do not fit are refused") {
-  const std::string stored =
-      R"({"pins":{"a.b":"n"},"policies":{},"rebalance":{"birthdate":-1,"by":"","options":)"
-      R"({"concurrency":1,"kind":"","max_moves":18446744073709551615,"min_age_ms":2,)"
-      R"("tolerance":3},"owner":"o"},"revision":4,"stamps":{},"writers":{}})";
-  auto written = *goakt::Json::parse(PlacementRules::decode(stored).value().encode());
-  for (const char* added_in_3_0 : {"cordons", "schedules", "weights"}) written.erase(added_in_3_0);
-  CHECK(written.dump() == stored);
-  for (const char* text : {R"({"revision":-1})", R"({"revision":1.5})", R"({"pins":[]})",
-                           R"({"rebalance":{"options":{"tolerance":4294967296}}})"})
-    CHECK_FALSE(PlacementRules::decode(text));
-}
-
-TEST_CASE("the default strategy of a policy of release 2.0 leaves the choice to the kind") {
-  const char* const stored = R"({"policies":{"a":{"strategy":"rr"},"b":{"strategy":"hash"}},)"
-                             R"("stamps":{"kind/a":{"time":1},"kind/b":{"time":1}}})";
-  const PlacementRules old = PlacementRules::decode(stored).value();
-  CHECK((old.policies.at("a").strategy == Strategy::unset));
-  CHECK((old.policies.at("b").strategy == Strategy::hash));
-
-  PlacementRules chosen = old;
-  chosen.set_policy("a", {Strategy::round_robin});
-  chosen.stamp(old, "writer", 2);
-  CHECK((PlacementRules::decode(chosen.encode()) == chosen));
 }
 
 TEST_CASE("an array of many objects from another node is parsed in linear time") {

@@ -1,139 +1,149 @@
 #include "goakt/cluster/placement/placement_rules.h"
 
+#include "goakt/cluster/placement/io/former_rules.h"
+#include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/records/roll.h"
+#include "record_members.h"
+
 #include <doctest/doctest.h>
 
-#include <cstdint>
-#include <map>
+#include <functional>
 #include <string>
 
 namespace placement_rules_test {
 
-using namespace goakt::cluster;
+using namespace record_members;
+using cluster::PlacementRules;
+using cluster::Strategy;
 
-namespace {
+struct RulesMember {
+  explicit RulesMember(Members& members) : all(members), member(members.add()) {}
 
-using Pins = std::map<std::string, std::string>;
-
-// Stamps the rules that were set or erased, as one revision.
-void commit(PlacementRules& rules, const std::string& writer, std::uint64_t now) {
-  rules.stamp(PlacementRules(rules), writer, now);
-}
-
-// Requires that the order does not matter, and that a second merge changes nothing.
-PlacementRules merged(const PlacementRules& a, const PlacementRules& b) {
-  PlacementRules one = a;
-  one.merge(b);
-  PlacementRules other = b;
-  other.merge(a);
-  CHECK((one == other));
-  other.merge(a);
-  other.merge(b);
-  CHECK((one == other));
-  CHECK((PlacementRules::decode(one.encode()) == one));
-  return one;
-}
-
-}  // namespace
-
-TEST_CASE("a merge keeps the rules, changes and removals of both sides") {
-  PlacementRules a;
-  for (const char* name : {"kept", "changed", "removed by a", "removed by b", "contested"})
-    a.set_pin(name, "1");
-  commit(a, "a", 100);
-  PlacementRules b = a;
-  a.pins.erase("removed by a");
-  a.pins.erase("contested");
-  a.set_policy("cart", {.role = "api"});
-  commit(a, "a", 200);
-  b.pins.erase("removed by b");
-  b.set_pin("changed", "2");
-  b.set_pin("contested", "2");
-  commit(b, "b", 50);  // Its clock is behind.
-
-  const PlacementRules both = merged(a, b);
-  CHECK((both.pins == Pins{{"kept", "1"}, {"changed", "2"}, {"contested", "2"}}));
-  CHECK(both.policies.at("cart").role == "api");
-  CHECK(both.conflicts().empty());
-}
-
-TEST_CASE("the later of two concurrent changes wins, and is a conflict until it is set again") {
-  PlacementRules a;
-  PlacementRules b;
-  a.set_pin("x", "1");
-  a.set_policy("equal", {.version = 1});
-  commit(a, "a", 100);
-  b.set_pin("x", "2");
-  b.set_policy("equal", {.version = 2});
-  commit(b, "b", 200);
-
-  const PlacementRules both = merged(a, b);
-  const auto conflicts = both.conflicts();
-  REQUIRE(conflicts.size() == 1);
-  CHECK(conflicts[0].rule == "actor/x");
-  CHECK(conflicts[0].kept == "pin to 2");
-  CHECK(conflicts[0].discarded == "pin to 1");
-
-  PlacementRules settled = both;
-  settled.set_pin("x", "2");
-  commit(settled, "a", 300);
-  CHECK(merged(settled, both).conflicts().empty());
-}
-
-TEST_CASE(
-    "a copy with a higher revision wins although it is older, and the merge is a new revision") {
-  PlacementRules returned{.revision = 7, .weights = {{"n1", 50}}, .cordons = {{"n2", {"disk"}}}};
-  commit(returned, "a", 100);
-  PlacementRules fresh{.weights = {{"n1", 70}}, .schedules = {{"tick", {.every_ms = 5}}}};
-  commit(fresh, "b", 200);
-
-  const PlacementRules both = merged(returned, fresh);
-  CHECK(both.weights.at("n1") == 50);
-  CHECK(both.conflicts().at(0).discarded == "weight 70");
-  CHECK(both.cordons.contains("n2"));
-  CHECK(both.schedules.contains("tick"));
-  CHECK(both.revision == returned.revision + 1);
-}
-
-TEST_CASE("only the change of a rule is a new revision, and an older copy does not undo it") {
-  PlacementRules before{.cordons = {{"n2", {}}}, .schedules = {{"tick", {}}}};
-  commit(before, "a", 100);
-  PlacementRules rules = before;
-  rules.rebalance.owner = "n1";
-  rules.stamp(before, "a", 200);
-  CHECK(rules.revision == before.revision);
-
-  rules = before;
-  rules.cordons.clear();
-  rules.schedules.at("tick").is_paused = true;
-  rules.stamp(before, "a", 300);
-  CHECK(rules.revision == before.revision + 1);
-  CHECK((merged(rules, before) == rules));
-}
-
-TEST_CASE(
-    "the text of a schedule says that its message has changed, and nothing about its content") {
-  const PlacementRules before{
-      .schedules = {{"tick", {.target = "sum", .at_ms = 1'000, .type = "T", .raw = "CAE="}}}};
-  PlacementRules rules = before;
-  rules.schedules.at("tick").raw = "CAI=";
-  const auto change = rules.changes_since(before).at(0);
-  CHECK(change.before == "T to sum, at 1970-01-01T00:00:01.000Z");
-  CHECK(change.after == change.before + ", another message");
-}
-
-TEST_CASE("writers without rules are forgotten, but not one whose rule has just been removed") {
-  PlacementRules rules;
-  rules.set_pin("old", "1");
-  commit(rules, "first", 1);
-  for (std::uint64_t i = 0; i < 2 * PlacementRules::kMaxIdleWriters; ++i) {
-    rules.set_pin("busy", "1");
-    commit(rules, std::to_string(i), 10 + i);
+  Result<bool> change(const std::function<void(PlacementRules&)>& edit) {
+    const cluster::SharedRules::Change always = [&](PlacementRules& rules) {
+      edit(rules);
+      return true;
+    };
+    return all.await<bool>([&] { return shared.apply(always); });
   }
-  CHECK(rules.writers.size() == PlacementRules::kMaxIdleWriters + 2);
-  const PlacementRules before = rules;
-  rules.pins.erase("old");
-  commit(rules, "last", 10'000);
-  CHECK((merged(rules, before).pins == Pins{{"busy", "1"}}));
+
+  bool imports(const std::string& document) {
+    return *all.change(member, [&](records::Transaction& transaction) {
+      cluster::import_rules_document(document, transaction);
+    });
+  }
+
+  PlacementRules rules() const { return *shared.cached(); }
+
+  Members& all;
+  const Members::Member member;
+  cluster::SharedRules shared{member.records, {}, cluster::FormerRules(nullptr, {})};
+};
+
+TEST_CASE("all members read the rules as they were written") {
+  Members all(DatabaseIs::up);
+  RulesMember writer(all);
+  const PlacementRules written{
+      .policies = {{"cart", {Strategy::weighted, "api", {"n1"}, 2, {{"a"}, {"b"}, true}}}},
+      .pins = {{"cart-7", "n2"}},
+      .rebalance = {"a:1", 3, "alice", {"cart", 4, 5, 6, 7}},
+      .revision = 1,
+      .weights = {{"n1", 0}},
+      .cordons = {{"n2", {"disk\xff", "bob"}}},
+      .schedules = {{"s", {"echo", 1, 2, "* * * * *", "utc", true, "a.B", "CAE=", {{"k", "v"}}}}}};
+  REQUIRE(writer.change([&](PlacementRules& rules) { rules = written; }));
+  CHECK((writer.rules() == written));
+  CHECK((RulesMember(all).rules() == written));
+}
+
+TEST_CASE("each change of rules is one revision, and that of the rebalance is none") {
+  Members all(DatabaseIs::up);
+  RulesMember member(all);
+  REQUIRE(member.change([](PlacementRules& rules) { rules.set_pin("a", "n1"); }));
+  REQUIRE(member.change([](PlacementRules& rules) { rules.rebalance.owner = "a:1"; }));
+  REQUIRE(member.change([](PlacementRules& rules) { rules.pins.erase("missing"); }));
+  CHECK(member.rules().revision == 1);
+  all.state = DatabaseIs::down;
+  REQUIRE(member.change([](PlacementRules& rules) { rules.cordons["n1"].by = "ada"; }));
+  REQUIRE(member.change([](PlacementRules& rules) { rules.rebalance = {}; }));
+  CHECK(!member.change([](PlacementRules& rules) { rules.weights["n1"] = 1; }));
+  CHECK(member.rules().revision == 2);
+  CHECK(member.rules().rebalance.owner.empty());
+}
+
+TEST_CASE("a merge is a new revision, and its conflict lasts until the rule is set again") {
+  Members all;
+  RulesMember left(all), right(all);
+  right.member.registry->target = &all.other_store;
+  const auto set = [](const char* node, std::uint64_t version) {
+    return [=](PlacementRules& rules) {
+      rules.set_pin("a", node);
+      rules.set_policy("cart", {.role = "api", .version = version});
+    };
+  };
+  REQUIRE(left.change(set("n1", 1)));
+  all.pass(1s);
+  REQUIRE(right.change(set("n2", 2)));
+  right.member.registry->target = &all.store;
+  all.pass(3s);
+  const PlacementRules merged = left.rules();
+  CHECK((merged == right.rules()));
+  CHECK(merged.revision == 2);
+  REQUIRE(merged.conflicts.size() == 1);
+  CHECK(merged.conflicts.at("actor/a").kept == "pin to n2");
+  CHECK(merged.conflicts.at("actor/a").discarded == "pin to n1");
+
+  REQUIRE(left.change([&](PlacementRules& rules) { rules.replace(merged); }));
+  all.pass(2s);
+  CHECK(right.rules().conflicts.empty());
+  CHECK(right.rules().revision == 3);
+}
+
+TEST_CASE("the document of release 3.1 is unpacked, with its zone rules and its roll") {
+  const std::string document = R"({"revision":9,"writers":{"w":{"changed":5}},
+    "policies":{"cart":{"strategy":"rr","role":"api","version":4,"exclude":
+      ["n1","node-zone/prefer/a","node-zone/prefer/b","node-zone/exclude/c","node-zone/spread"]}},
+    "cordons":{"n2":{"reason":"disk","by":"ada"},"cluster roll":{"by":"run-1","reason":
+      "{\"node\":\"n3\",\"birthdate\":\"b\",\"commandDeadline\":7,\"commandHash\":\"h\",\"members\":3}"}},
+    "stamps":{"kind/cart":{"time":5,"writer":"w","revision":4}}})";
+  Members all;
+  RulesMember member(all);
+  CHECK(member.imports(document));
+  const PlacementRules expected{
+      .policies = {{"cart", {Strategy::round_robin, "api", {"n1"}, 4, {{"a", "b"}, {"c"}, true}}}},
+      .revision = 9,
+      .cordons = {{"n2", {"disk", "ada"}}}};
+  CHECK((member.rules() == expected));
+  CHECK((member.member.records->cached().get(records::kRolls, records::Roll::kKey)->value ==
+         records::Roll{"n3", "b", "run-1", 7, "h", 3}));
+  CHECK(!member.imports(document));
+  CHECK(!member.imports(R"({"pins":[]})"));
+}
+
+TEST_CASE("the default strategy of a policy of release 2.0 leaves the choice to the kind") {
+  Members all;
+  RulesMember member(all);
+  CHECK(member.imports(R"({"policies":{"a":{"strategy":"rr"},"b":{"strategy":"hash"}},)"
+                       R"("stamps":{"kind/a":{"time":1}}})"));
+  CHECK((member.rules().policies.at("a").strategy == Strategy::unset));
+  CHECK((member.rules().policies.at("b").strategy == Strategy::hash));
+}
+
+TEST_CASE("of the copies of a former document the newest counts, and none undoes later changes") {
+  const std::string older = R"({"revision":3,"pins":{"gone":"n1","moved":"n1","ours":"n1"},
+    "writers":{"w":{"changed":3}},"stamps":{"actor/gone":{"time":1,"writer":"w"},
+    "actor/moved":{"time":2,"writer":"w"},"actor/ours":{"time":3,"writer":"w"}}})";
+  const std::string newer = R"({"revision":6,"pins":{"moved":"n2","ours":"n2"},
+    "writers":{"w":{"changed":5}},
+    "stamps":{"actor/moved":{"time":4,"writer":"w"},"actor/ours":{"time":5,"writer":"w"}}})";
+  for (const bool is_newer_first : {false, true}) {
+    Members all;
+    RulesMember member(all);
+    CHECK(member.imports(is_newer_first ? newer : older));
+    REQUIRE(member.change([](PlacementRules& rules) { rules.set_pin("ours", "n3"); }));
+    CHECK(member.imports(is_newer_first ? older : newer) != is_newer_first);
+    CHECK((member.rules().pins == SharedMap<std::string>{{"moved", "n2"}, {"ours", "n3"}}));
+  }
 }
 
 }  // namespace placement_rules_test

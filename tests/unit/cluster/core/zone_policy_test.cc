@@ -170,15 +170,4 @@ TEST_CASE_FIXTURE(ZonedMembers, "a preferred node zone needs a member that can r
   CHECK(check_policy("cart", {.zones = {.prefer = {"lost"}}}, hosts).has_value());
 }
 
-TEST_CASE("rules about node zones are stored in the keys that release 3.0 keeps") {
-  PlacementRules rules;
-  rules.set_policy("cart", {.exclude = {"n1"}, .zones = {{"a", "b"}, {"c"}, true}});
-  rules.stamp({}, "writer", 100);
-  const Json stored = *Json::parse(rules.encode());
-  CHECK(stored.text("policies.cart") ==
-        R"({"exclude":["n1","node-zone/prefer/a","node-zone/prefer/b","node-zone/exclude/c",)"
-        R"("node-zone/spread"],"role":"","strategy":"default","version":0})");
-  CHECK((PlacementRules::decode(rules.encode()) == rules));
-}
-
 }  // namespace zone_policy_test

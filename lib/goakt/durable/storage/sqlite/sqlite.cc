@@ -10,6 +10,7 @@
 #include "goakt/durable/storage/sqlite/internal/marks.h"
 #include "goakt/durable/storage/sqlite/internal/messages.h"
 #include "goakt/durable/storage/sqlite/internal/migrations.h"
+#include "goakt/durable/storage/sqlite/internal/records.h"
 #include "goakt/durable/storage/sqlite/internal/requests.h"
 #include "goakt/durable/storage/sqlite/internal/transactions.h"
 
@@ -117,6 +118,17 @@ class FileConnection final : public Connection {
   Result<bool> replace_catalog(std::string_view expected, std::string_view replacement) override {
     return transactions_.write<bool>(
         [&](Database& db) { return db.run("type_catalog.replace", expected, replacement) != 0; });
+  }
+
+  Result<RecordPage> read_records(std::string_view cluster, RecordCursor known) override {
+    return transactions_.read<RecordPage>(
+        [&](Database& db) { return read_record_rows(db, cluster, known); });
+  }
+
+  Result<bool> append_records(std::string_view cluster, RecordCursor known, std::int64_t tag,
+                              std::span<const RecordRow> rows) override {
+    return transactions_.commit<bool>(
+        true, [&](Database& db) { return append_record_rows(db, cluster, known, tag, rows); });
   }
 
   Status add_failures(std::span<const FailureRow> rows) override {

@@ -326,18 +326,18 @@ void inspect_relocation(MemberInspection& in, const operations::Registry& regist
 }
 
 void inspect_placement_rules(MemberInspection& in, const operations::Registry& registry) {
-  if (const std::string why = registry.maintenance.rules().backup_problem(); !why.empty())
-    in.add(FindingKind::rules_unsaved, in.node.name(),
-           in.node.name() +
-               " cannot save the placement rules, so a restart of all nodes may lose their latest "
-               "changes: " +
-               why);
-  if (const std::string excess = registry.maintenance.rules().budget_problem(); !excess.empty())
-    in.add(FindingKind::limit, "placement_rules", excess);
-  auto conflicts = registry.maintenance.rules().cached()->conflicts();
-  conflicts.resize(std::min(conflicts.size(), kNamedActors));
-  for (const auto& conflict : conflicts) {
-    const std::string rule = cluster::PlacementRules::shown_key(conflict.rule);
+  if (const std::string why = in.node.records().unsaved_reason(); !why.empty())
+    in.add(
+        FindingKind::rules_unsaved, in.node.name(),
+        in.node.name() +
+            " cannot save the cluster's records, so a restart of all nodes may lose their latest "
+            "changes: " +
+            why);
+  const auto rules = registry.maintenance.rules().cached();
+  std::size_t named = 0;
+  for (const auto& [scoped_name, conflict] : rules->conflicts) {
+    if (++named > kNamedActors) break;
+    const std::string rule = cluster::PlacementRules::shown_key(scoped_name);
     in.add(FindingKind::rule_conflict, rule,
            "two copies of the placement rules differed for " + rule + "; kept: " + conflict.kept +
                "; discarded: " + conflict.discarded);

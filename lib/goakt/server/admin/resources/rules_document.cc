@@ -16,7 +16,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <map>
 #include <string>
 #include <utility>
 
@@ -73,7 +72,7 @@ Json entry_of_rule(const ScheduleRule& schedule) {
 }
 
 template <class Rule>
-Json section_of_rules(const std::map<std::string, Rule>& rules) {
+Json section_of_rules(const SharedMap<Rule>& rules) {
   std::vector<Json::Member> entries;
   for (const auto& [name, rule] : rules) entries.push_back({name, entry_of_rule(rule)});
   return Json::object(std::move(entries));
@@ -129,14 +128,16 @@ class RulesReader {
         check_node(at + "/exclude/" + std::to_string(i), policy.exclude[i]);
     if (is_new || policy != old) check(at, cluster::check_policy(kind, policy, context_.hosts));
     check(at, cluster::check_zone_rules(policy.zones, old.zones, context_.hosts));
-    if (!rules_.policies.emplace(kind, policy).second) refuse(at, "occurs twice");
+    if (rules_.policies.contains(kind)) refuse(at, "occurs twice");
+    rules_.policies[kind] = policy;
   }
 
   void read_pin(const std::string& at, const std::string& name, const Json& value) {
     const std::string node = value.text();
     if (!value.is_string() || node.empty()) return refuse(at, "must be the name of a node");
     const std::string target = read_target(at, name);
-    if (!rules_.pins.emplace(target, node).second) refuse(at, "occurs twice");
+    if (rules_.pins.contains(target)) refuse(at, "occurs twice");
+    rules_.pins[target] = node;
     if (context_.current.pin_of(target) == node) return;
     const auto found = std::ranges::find(context_.actors, target, &cluster::PlacedActor::name);
     const auto actor = found == context_.actors.end() ? cluster::PlacedActor() : *found;
@@ -271,7 +272,6 @@ void read_policy_fields(server::Fields& fields, PlacementPolicy& policy) {
     policy.strategy = *cluster::parse_strategy(*word);
   policy.role = fields.text("role").value_or(policy.role);
   policy.exclude = fields.texts("exclude").value_or(policy.exclude);
-  // The stored list uses such entries for the rules about zones.
   const auto has_slash = [](const std::string& node) {
     return node.find('/') != std::string::npos;
   };
@@ -319,17 +319,14 @@ Json differences_json(const std::vector<PlacementRules::Difference>& changes) {
 
 std::vector<PlacementRules::Difference> replace_rules(PlacementRules& rules,
                                                       PlacementRules wanted) {
-  for (auto& [kind, policy] : wanted.policies) {
+  const PlacementRules given = wanted;
+  for (const auto& [kind, policy] : given.policies) {
     const auto old = rules.policies.find(kind);
-    if (old == rules.policies.end() || old->second != policy) policy.version = rules.revision;
+    if (old == rules.policies.end() || old->second != policy)
+      wanted.policies[kind].version = rules.revision;
   }
   auto changes = wanted.changes_since(rules);
-  for (const auto& conflict : rules.conflicts()) rules.stamps.erase(conflict.rule);
-  rules.policies = std::move(wanted.policies);
-  rules.pins = std::move(wanted.pins);
-  rules.weights = std::move(wanted.weights);
-  rules.cordons = std::move(wanted.cordons);
-  rules.schedules = std::move(wanted.schedules);
+  rules.replace(wanted);
   return changes;
 }
 

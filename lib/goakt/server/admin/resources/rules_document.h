@@ -37,7 +37,7 @@ struct RulesContext {
   bool is_forced = false;
 };
 
-// Returns the rules and the revision of the document, without stamps. Problem: invalid_argument.
+// Returns the rules and the revision of the document. Problem: invalid_argument.
 OrProblem<cluster::PlacementRules> read_rules_document(const Json& document,
                                                        const RulesContext& context);
 

@@ -62,7 +62,7 @@ HandlerResult write_rules_document(const PlacementRules& wanted,
   RuleDifferences changes;
   const auto written = maintenance.rules().update([&](PlacementRules& rules) {
     revision = rules.revision - 1;
-    const bool settles_conflicts = !rules.conflicts().empty();
+    const bool settles_conflicts = !rules.conflicts.empty();
     changes = replace_rules(rules, wanted);
     return revision == wanted.revision && (settles_conflicts || !changes.empty());
   });

@@ -199,10 +199,9 @@ Result<KnownSchedule> add_stored_schedule(const operations::LocalNode& node, con
   const auto added = describe_rule(reference, rule);
   if (!added) return fail(ErrorCode::trigger_expired);
   GOAKT_CHECK(change_stored_schedules(node, [&](auto& stored) -> Status {
-    const auto [entry, is_new] = stored.emplace(reference, rule);
-    if (!is_new && describe_rule(reference, entry->second))
+    if (stored.contains(reference) && describe_rule(reference, stored.at(reference)))
       return fail(ErrorCode::schedule_already_exists);
-    entry->second = rule;
+    stored[reference] = rule;
     return {};
   }));
   return *added;
@@ -286,11 +285,10 @@ Status change_schedule(const operations::LocalNode& node, const KnownSchedule& s
     return *paused ? system.pause_schedule(reference) : system.resume_schedule(reference);
   }
   return change_stored_schedules(node, [&](auto& stored) -> Status {
-    const auto entry = stored.find(reference);
-    if (entry == stored.end()) return fail(ErrorCode::schedule_reference_not_found);
+    if (!stored.contains(reference)) return fail(ErrorCode::schedule_reference_not_found);
     if (!paused)
-      stored.erase(entry);
-    else if (std::exchange(entry->second.is_paused, *paused) == *paused)
+      stored.erase(reference);
+    else if (std::exchange(stored[reference].is_paused, *paused) == *paused)
       return fail(*paused ? ErrorCode::schedule_suspended : ErrorCode::schedule_active);
     return {};
   });

@@ -1,7 +1,6 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/base/formats/percent_encoding.h"
 #include "goakt/durable/storage/repair.h"
-#include "goakt/durable/storage/reserved_rows.h"
 #include "goakt/durable/storage/retention.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/pruning.h"
@@ -73,7 +72,7 @@ PlannedChange plan_store_operation(operations::Operations& operations, const Req
 // -- The store
 
 HandlerResult get_store(const Request&, const StateStore& store) {
-  const auto status = storage::status_of_grains(*store.database);
+  const auto status = store.database->status();
   if (!status) return read_problem(status.error());
   const auto backlog = store.database->backlog();
   if (!backlog) return read_problem(backlog.error());
@@ -185,9 +184,8 @@ OrProblem<void> check_removable_state(const StateStore& store, const std::string
 HandlerResult list_states(const Request& request, const StateStore& store) {
   const auto page = IdPage::of(request);
   if (!page) return problem(page.error());
-  const auto rows = storage::list_grain_rows(*store.database,
-                                             stored_id(store.node, request.query_value("prefix")),
-                                             page->after, page->limit);
+  const auto rows = store.database->list_actors(
+      stored_id(store.node, request.query_value("prefix")), page->after, page->limit);
   if (!rows) return read_problem(rows.error());
   std::vector<Json> items;
   for (const storage::ActorRow& row : *rows) items.push_back(stored_state_json(row));

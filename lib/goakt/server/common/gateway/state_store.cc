@@ -1,8 +1,8 @@
 #include "goakt/server/common/gateway/state_store.h"
 
 #include "goakt/base/text.h"
-#include "goakt/durable/storage/reserved_rows.h"
 #include "goakt/durable/storage/storage_client.h"
+#include "goakt/durable/storage/write_check.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/server/common/gateway/converter.h"
@@ -39,10 +39,8 @@ tl::expected<StateStore, ProblemDetails> StateStore::of(const operations::LocalN
 tl::expected<StateStore, ProblemDetails> StateStore::for_request(
     const Request& request, const operations::LocalNode& node, const schema::CurrentTypes& types) {
   const std::string id(request.param("id"));
-  if (const storage::ReservedKind* const kind = storage::find_reserved_kind(id))
-    return problem(ProblemDetails(Problem::invalid_argument,
-                                  id + " is reserved for " + std::string(kind->purpose))
-                       .with_hint(std::string(kind->hint)));
+  if (storage::WriteCheck::is_trial_kind(id))
+    return problem(Problem::invalid_argument, id + " is reserved for the nodes' trial writes");
   return of(node, types);
 }
 

@@ -31,8 +31,8 @@ struct StateStore {
   // Errors: feature_disabled, and state_unavailable if the node refuses its database.
   static tl::expected<StateStore, ProblemDetails> of(const operations::LocalNode& node,
                                                      const schema::CurrentTypes& types);
-  // The same for a route. Also invalid_argument if its parameter `id` names a reserved row (see
-  // reserved_rows.h), so that no route can show or change one.
+  // The same for a route. Also invalid_argument if its parameter `id` names the row of
+  // storage::WriteCheck, so that no route can change that.
   static tl::expected<StateStore, ProblemDetails> for_request(const Request& request,
                                                               const operations::LocalNode& node,
                                                               const schema::CurrentTypes& types);

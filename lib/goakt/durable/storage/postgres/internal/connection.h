@@ -50,6 +50,11 @@ class ServerConnection final : public Connection {
   Result<std::vector<FailureRow>> list_failures(std::string_view id) override;
   Result<std::int64_t> expire_failures() override;
 
+  // records.cc
+  Result<RecordPage> read_records(std::string_view cluster, RecordCursor known) override;
+  Result<bool> append_records(std::string_view cluster, RecordCursor known, std::int64_t tag,
+                              std::span<const RecordRow> rows) override;
+
   // maintenance.cc
   Result<StoreStatus> status() override;
   Result<std::vector<ActorRow>> list_actors(std::string_view prefix, std::string_view after,

@@ -248,6 +248,26 @@ CREATE TABLE failures (
 );
 CREATE INDEX failures_by_time ON failures (last_at);
 
+-- The records of each cluster, such as its placement rules; see durable/storage/record_rows.h.
+CREATE TABLE records (
+  cluster text COLLATE "C",
+  kind text COLLATE "C",
+  key text COLLATE "C" NOT NULL,
+  key_digest bytea,  -- because a key can be too long for an index
+  position bigint NOT NULL,
+  value bytea,
+  lineage bytea NOT NULL,
+  PRIMARY KEY (cluster, kind, key_digest)
+);
+CREATE INDEX records_in_order ON records (cluster, position);
+
+CREATE TABLE record_batches (
+  cluster text COLLATE "C",
+  position bigint,
+  tag bigint NOT NULL,
+  PRIMARY KEY (cluster, position)
+);
+
 -- The fields of all protobuf types that applications may have stored, as JSON.
 CREATE TABLE type_catalog (
   is_only_row bool PRIMARY KEY DEFAULT true CHECK (is_only_row),

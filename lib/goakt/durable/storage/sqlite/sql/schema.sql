@@ -147,6 +147,25 @@ CREATE TABLE failures (
 );
 CREATE INDEX failures_by_time ON failures (last_at);
 
+-- The records of each cluster, such as its placement rules; see durable/storage/record_rows.h.
+CREATE TABLE records (
+  cluster TEXT NOT NULL,
+  kind TEXT NOT NULL,
+  key TEXT NOT NULL,
+  position INTEGER NOT NULL,
+  value BLOB,
+  lineage BLOB NOT NULL,
+  PRIMARY KEY (cluster, kind, key)
+);
+CREATE INDEX records_in_order ON records (cluster, position);
+
+CREATE TABLE record_batches (
+  cluster TEXT NOT NULL,
+  position INTEGER NOT NULL,
+  tag INTEGER NOT NULL,
+  PRIMARY KEY (cluster, position)
+);
+
 -- The fields of all protobuf types that applications may have stored, as JSON.
 CREATE TABLE type_catalog (
   is_only_row INTEGER PRIMARY KEY CHECK (is_only_row = 1),

@@ -1,0 +1,73 @@
+#pragma once
+
+#include "goakt/base/async/task.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/records/row.h"
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::records {
+
+// Rows that are written or read together. A later row of a record replaces an earlier one.
+struct Batch {
+  std::vector<Row> rows = {};
+  // These are all rows of the journal, and not only the changed ones.
+  bool is_whole = false;
+};
+
+// A place where records lie, as one member sees it. It remembers how far that member has read.
+//
+// Its functions run in one strand, one call at a time.
+class GOAKT_INTERNAL_API Journal {
+ public:
+  Journal() = default;
+  Journal(const Journal&) = delete;
+  Journal& operator=(const Journal&) = delete;
+  virtual ~Journal() = default;
+
+  // Returns what has been appended since the last call of this function or of append(), or nothing
+  // if there has been no append. The result is whole in the first call, and whenever the journal
+  // does not continue what was read, for example because it has been restored.
+  virtual coro::Task<Result<std::optional<Batch>>> read() = 0;
+  // Writes all rows or none. Returns false, and writes none, if read() would return something.
+  // After an error, the next read() shows whether they have been written.
+  virtual coro::Task<Result<bool>> append(Batch batch) = 0;
+
+  // Returns true if the next batch should be whole, so that the journal can drop its earlier ones.
+  virtual bool wants_whole() const { return false; }
+};
+
+// Tells a journal that keeps replaced rows when to start again. That happens when it has doubled,
+// so it costs a constant amount for each row that was appended.
+struct Growth {
+  // The number of its rows and batches, now and after the last whole batch.
+  std::uint64_t size = 0;
+  std::uint64_t rewritten_size = 0;
+
+  void add(const Batch& batch) {
+    size = (batch.is_whole ? 0 : size) + batch.rows.size() + 1;
+    if (batch.is_whole) rewritten_size = size;
+  }
+
+  bool wants_whole() const {
+    constexpr std::uint64_t kSlack = 256;
+    return size > 2 * rewritten_size + kSlack;
+  }
+};
+
+// -- The stored forms. The functions that decode return false if the bytes are invalid.
+
+GOAKT_INTERNAL_API std::string encode_rows(std::span<const Row> rows);
+// Adds to `rows`.
+[[nodiscard]] GOAKT_INTERNAL_API bool decode_rows(std::string_view bytes, std::vector<Row>& rows);
+// The lineage is all that a row has besides its kind, key and value.
+GOAKT_INTERNAL_API std::string encode_lineage(const Row& row);
+[[nodiscard]] GOAKT_INTERNAL_API bool decode_lineage(const std::string& bytes, Row& row);
+
+}  // namespace goakt::records
