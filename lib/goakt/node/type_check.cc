@@ -79,7 +79,7 @@ std::set<std::string> replace_handlers(std::map<std::string, std::string>& versi
 std::string type_of_waiting(const storage::MessageRow& row) {
   const Result<storage::MessageBody> body = storage::decode_message_body(row.message.body);
   if (!body) return {};
-  if (StoredActivity activity; storage::work::Activity::is_unfinished(body->message) &&
+  if (StoredActivity activity; storage::is_unfinished_activity(body->message) &&
                                activity.ParseFromString(body->message.bytes))
     return kActivityLabel + activity.kind();
   return body->message.type;

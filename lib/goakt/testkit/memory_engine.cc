@@ -3,7 +3,6 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
-#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/expiry.h"
 #include "goakt/durable/storage/net_effects.h"
@@ -134,7 +133,7 @@ class MemoryConnection final : public Connection {
            .version = actor.version,
            .state = actor.state,
            .created = actor.created,
-           .reminders = db_->messages.reminders_of(std::string(id)),
+           .own_rows = db_->messages.own_rows_of(std::string(id)),
            .now = now(),
            .has_due_messages = db_->messages.outlook_of(std::string(id), now()).has_due});
       if (rows.back().has_due_messages) rows.back().lone_message = lone_message_of(std::string(id));
@@ -362,13 +361,13 @@ class MemoryConnection final : public Connection {
     status.keys = std::ssize(db_->replies);
     for (const auto& [id, actor] : db_->actors)
       ++(actor.state.type.empty() ? status.empty_rows : status.actors);
-    for (const auto& [key, row] : db_->messages.rows())
-      std::visit(
-          Overloaded{[&](const work::Message&) { ++status.messages; },
-                     [&](const work::Reminder&) { ++status.reminders; },
-                     [&](const work::Activity&) { ++status.activities; },
-                     [&](const work::Expiry&) { ++status.expiries; }, [](const work::Position&) {}},
-          work_of(row.message));
+    for (const auto& [key, row] : db_->messages.rows()) {
+      const RowKind kind = row.message.key.kind;
+      status.messages += kind == RowKind::message ? 1 : 0;
+      status.reminders += kind == RowKind::reminder ? 1 : 0;
+      status.activities += kind == RowKind::activity ? 1 : 0;
+      status.expiries += kind == RowKind::expiry ? 1 : 0;
+    }
     return status;
   }
 

@@ -14,7 +14,7 @@ goakt_planted_fault(cached-read-overtakes-save ${activation}
 goakt_planted_fault(fetched-message-not-skipped ${activation}
   "unsettled_.insert(message.number).second" "unsettled_.insert(message.number).second || true")
 goakt_planted_fault(reminder-cancelled-after-fetch ${activation}
-  "forgets(effect, message) && unsettled_.erase(message.number) != 0" "false")
+  "forgets(effect, message.key) && unsettled_.erase(message.number) != 0" "false")
 goakt_planted_fault(reminder-cancelled-during-fetch ${activation}
   "!is_forgotten(message)" "true")
 goakt_planted_fault(failed-message-skipped-for-ever ${activation}
@@ -26,7 +26,7 @@ goakt_planted_fault(lookup-overtakes-save ${activation}
 goakt_planted_fault(deactivation-loses-wake-up ${activation}
   "may_have_messages_ || may_have_retries_ || !unsettled_.empty()" "false")
 goakt_planted_fault(reminder-behind-backlog ${activation}
-  "may_have_reminders_ && fetched_[0].reminder.empty()" "false")
+  "may_have_reminders_ && fetched_[0].key.is_sent()" "false")
 goakt_planted_fault(prefetch-for-earlier-activation ${activation}
   "prefetch.token != token_" "false")
 goakt_planted_fault(late-prefetch-handled-again ${activation}
@@ -121,7 +121,7 @@ set(activities durable/activities/grain_activities.cc)
 goakt_planted_fault(attempt-before-commit ${activities}
   "host_.after_commit(start)" "start()")
 goakt_planted_fault(cancelled-activity-reports ${activities}
-  "cancel(effect.key)" "void()")
+  "cancel(effect)" "void()")
 goakt_planted_fault(attempt-outlasts-other-writer ${activities}
   "saved_ != loaded" "false")
 goakt_planted_fault(new-id-for-each-attempt ${activities}
@@ -141,7 +141,7 @@ set(follower durable/projections/feed_follower.cc)
 goakt_planted_fault(failed-event-skipped ${follower}
   "refusal != nullptr" "false")
 goakt_planted_fault(position-not-loaded ${follower}
-  "stored != row.reminders.end()" "false")
+  "stored != row.own_rows.end()" "false")
 goakt_planted_fault(position-stored-once ${follower}
   "is_removed_ = false" "is_removed_ = true")
 goakt_planted_fault(stopped-projection-not-retried ${follower}

@@ -285,7 +285,7 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
   std::string reminder_name() { return scene_.one_of({"first", "second"}); }
 
   std::string activity_row() {
-    return goakt::storage::row_name(goakt::storage::work::Activity{reminder_name()});
+    return goakt::storage::label_of({goakt::storage::RowKind::activity, reminder_name()});
   }
 
   Id act(const Run& run, ReceiveContext& ctx) {
@@ -310,8 +310,9 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
     if (run.refusal == ErrorCode::state_too_large)
       change().mutable_value()->append(Scene::kMaxSize, ' ');
     if (run.records) record(wrap<Number>(id));
-    if (const auto activity = goakt::storage::activity_name(run.cancels); !activity.empty())
-      cancel_activity(activity);
+    if (const auto key = goakt::storage::key_of_label(run.cancels);
+        key.kind == goakt::storage::RowKind::activity)
+      cancel_activity(key.name);
     else if (!run.cancels.empty())
       cancel_reminder(run.cancels);
     for (const Id letter : run.sends) {
@@ -328,7 +329,7 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
   void store(const Letter& letter, const M& message);
 
   void start_errand(Id letter) {
-    start<Errand>(this, goakt::storage::activity_name(ledger_.letter(letter).reminder),
+    start<Errand>(this, goakt::storage::key_of_label(ledger_.letter(letter).reminder).name,
                   wrap<Number>(letter));
   }
 

@@ -278,7 +278,7 @@ bool Ledger::is_work_owed(ActorIndex actor) const {
   const TimePoint end = *actors_[actor].expiry;
   const auto rows = *connection_->list_messages({.id = id_of(actor), .limit = kAllRows});
   return std::ranges::any_of(rows, [&](const db::MessageRow& row) {
-    if (row.is_dead_letter || db::is_row_of<db::work::Expiry>(row.message.reminder)) return false;
+    if (row.is_dead_letter || row.message.key.kind == db::RowKind::expiry) return false;
     const Letter& work = letter(letter_in(row));
     const TimePoint due = time_in_world(row.due);
     return work.is_activity || row.message.attempts > 0 || due < end ||
@@ -424,8 +424,8 @@ std::set<Id> Ledger::read_messages() {
   const auto rows = *connection_->list_messages({.limit = kAllRows});
   for (const db::MessageRow& row : rows) {
     if (row.id == kProjectionId) continue;
-    if (actor_of(row.id).expired != 0 && !row.message.reminder.empty()) continue;
-    if (db::is_row_of<db::work::Expiry>(row.message.reminder)) {
+    if (actor_of(row.id).expired != 0 && !row.message.key.is_sent()) continue;
+    if (row.message.key.kind == db::RowKind::expiry) {
       require(!std::exchange(expiries[index_of(row.id)], time_in_world(row.due)), "expiry",
               "a state has two expiries");
       continue;
@@ -436,7 +436,7 @@ std::set<Id> Ledger::read_messages() {
     if (letter(id).recurs) check_recurrence(id, row);
     if (!letter(id).is_activity)
       check_attempts(id, row);
-    else if (db::work::Activity::is_unfinished(db::decode_message_body(row.message.body)->message))
+    else if (db::is_unfinished_activity(db::decode_message_body(row.message.body)->message))
       without_outcome_.insert(id);
   }
   for (ActorIndex actor = 0; actor < kMaxActors; ++actor)

@@ -1,5 +1,6 @@
 // What durable/storage/engine.h promises, on each engine.
 
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/repair.h"
 #include "tests/unit/durable/contract.h"
 
@@ -172,7 +173,7 @@ ON_EACH_ENGINE("messages wait in order until their receiver is done with them") 
   CHECK(receiver.due(0) == "");
 
   const std::vector<DueMessage> due = receiver.fetch();
-  CHECK(due.at(0).reminder.empty());
+  CHECK(due.at(0).key.is_sent());
   sender.commit({{Op::done, {}, due.at(0).number}, {Op::fail, "not mine", due.at(1).number}});
   CHECK(receiver.due() == "xyz");
   receiver.commit({{Op::done, {}, due.at(0).number}, {Op::done, {}, due.at(2).number}});
@@ -238,7 +239,7 @@ ON_EACH_ENGINE("a message that is given up is a dead letter until it is retried"
   CHECK(backlog.failed == 0);
   CHECK(backlog.delay == 0s);
   Writer again(db, "a/1");
-  CHECK(again.row.reminders.at(0).is_dead_letter);
+  CHECK(again.row.own_rows.at(0).is_dead_letter);
 
   CHECK(value_of(db.retry_message(row)));
   CHECK(listed(db, {.only_dead_letters = true}) == "");
@@ -302,7 +303,7 @@ ON_EACH_ENGINE("a reminder is due after its delay") {
   check_time(store, value_of(db.list_messages({})).at(0).due, begin, 1h);
   CHECK(value_of(db.list_messages({})).at(2).due > begin + std::chrono::years(100));
   CHECK(actor.due() == "y");
-  CHECK(actor.fetch().at(0).reminder == "now");
+  CHECK(actor.fetch().at(0).key.name == "now");
   CHECK(polled(db) == Ids{"a/1"});
   store.pass(1h);
   CHECK(actor.due() == "yx");
@@ -324,10 +325,10 @@ ON_EACH_ENGINE("a load lists the reminders with their times and schedules") {
   check_time(store, actor.row.now, begin, 0s);
   CHECK(actor.row.keys == Ids{"k"});
   Ids listing;
-  for (const StoredReminder& each : actor.row.reminders)
-    listing.push_back(each.name + "=" + each.schedule);
+  for (const OwnRow& each : actor.row.own_rows)
+    listing.push_back(each.key.name + "=" + each.schedule);
   CHECK(listing == Ids{".past=", "B=", "b=hourly"});
-  CHECK(actor.row.reminders.at(2).due == at);
+  CHECK(actor.row.own_rows.at(2).due == at);
   store.pass(1h);
   CHECK(actor.fetch().at(1).schedule == "hourly");
 }
@@ -723,7 +724,7 @@ ON_EACH_ENGINE("ids, names, types, bodies and errors may contain any bytes") {
       Value{bytes, bytes})));
   CHECK(polled(db) == Ids{actor.id});
   CHECK(actor.due() == bytes + bytes);
-  CHECK(actor.fetch().at(0).reminder == bytes);
+  CHECK(actor.fetch().at(0).key.name == bytes);
 
   actor.commit({{Op::fail, bytes, actor.fetch().at(1).number}, {Op::forget, bytes}});
   const std::vector<MessageRow> messages = value_of(db.list_messages({.id = actor.id}));
@@ -829,22 +830,24 @@ ON_EACH_ENGINE("failed messages and dead letters are listed in one order, and in
   CHECK(listed(db, {.only_failed = true,
                     .only_reminders = true,
                     .after_id = "a/2",
-                    .after_reminder = "y"}) == "e");
+                    .after_key = {RowKind::reminder, "y"}}) == "e");
 }
 
 ON_EACH_ENGINE("reminders are listed by name, so one that is set again keeps its place") {
   Writer first(db, "a/1");
   Writer second(db, "a/2");
-  first.commit({reminder("x:b", 1h, "3"), reminder("a", 1h, "2"), reminder("Z", 1h, "1")});
-  second.commit({reminder("x:a", 1h, "4"), send_to("a/1", "s")});
+  first.commit({reminder("x", 1h, "3"), reminder("a", 1h, "2"), reminder("Z", 1h, "1")});
+  second.commit({add_row({RowKind::activity, "a"}, 1h, "4"), send_to("a/1", "s")});
   first.commit({Effect{Op::forget, "Z"}, reminder("Z", 1h, "1")});
 
   CHECK(listed(db, {.only_reminders = true}) == "1234");
   CHECK(listed(db, {.only_reminders = true, .limit = 2}) == "12");
-  CHECK(listed(db, {.only_reminders = true, .after_id = "a/1", .after_reminder = "Z"}) == "234");
+  CHECK(listed(db, {.only_reminders = true,
+                    .after_id = "a/1",
+                    .after_key = {RowKind::reminder, "Z"}}) == "234");
   CHECK(listed(db, {.id = "a/2", .only_reminders = true}) == "4");
-  CHECK(listed(db, {.reminder_prefix = "x:", .only_reminders = true}) == "34");
-  CHECK(listed(db, {.id = "a/1", .reminder = "a", .only_reminders = true}) == "2");
+  CHECK(listed(db, {.kind = RowKind::activity, .only_reminders = true}) == "4");
+  CHECK(listed(db, {.id = "a/1", .name = "a", .only_reminders = true}) == "2");
   CHECK(listed(db, {.only_sent = true}) == "s");
 }
 

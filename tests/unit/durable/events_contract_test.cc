@@ -94,7 +94,7 @@ ON_EACH_ENGINE("retention stops at the slowest projection, up to the maximum age
 
 ON_EACH_ENGINE("the load of an expiring state returns the messages that wait for it") {
   Writer(db, "a/2").commit(
-      {add_row(work::Expiry{}, 1h), {Effect::Op::send, "a/2"}, {Effect::Op::send, "a/1"}});
+      {add_row({RowKind::expiry}, 1h), {Effect::Op::send, "a/2"}, {Effect::Op::send, "a/1"}});
   const std::string_view ids[] = {"a/1", "a/2"};
   CHECK(value_of(db.load(ids)).at(1).waiting.empty());
   store.pass(2h);
@@ -102,8 +102,8 @@ ON_EACH_ENGINE("the load of an expiring state returns the messages that wait for
   CHECK(rows.at(0).waiting.empty());
   REQUIRE(rows.at(1).waiting.size() == 2);
   const WaitingMessage &expiry = rows[1].waiting[0], &sent = rows[1].waiting[1];
-  CHECK(is_row_of<work::Expiry>(expiry.reminder));
-  CHECK((sent.reminder.empty() && sent.due < expiry.due && !sent.has_failed));
+  CHECK(expiry.key.kind == RowKind::expiry);
+  CHECK((sent.key.is_sent() && sent.due < expiry.due && !sent.has_failed));
 }
 
 TEST_CASE("engine: without a retention, events stay") {

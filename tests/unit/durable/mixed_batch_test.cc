@@ -86,23 +86,23 @@ TEST_CASE("PostgreSQL: a load that waits for an insert does not fail the saves o
 }
 
 TEST_CASE(
-    "PostgreSQL: a load that needs a second read is deferred if its batch fails before that") {
+    "PostgreSQL: a load with too many activities is complete although its batch fails later") {
   if (!PostgresStore::is_installed()) return;
   PostgresStore store;
   const auto db = store.connect();
   MixedBatch batch(*db);
   std::vector<Effect> activities;
-  for (std::size_t i = 0; i < kMaxLoadedNames; ++i)
-    activities.push_back(add_row(work::Activity{std::to_string(i)}, 1h));
+  for (std::size_t i = 0; i < kMaxLoadedOthers; ++i)
+    activities.push_back(add_row({RowKind::activity, std::to_string(i)}, 1h));
   Writer(*db, "a/4").commit(std::move(activities));
 
-  // The lookup follows the first read of the loads.
+  // The lookup follows the read of the loads.
   store.sql("DROP FUNCTION goakt.look_up");
   const Responses responses = batch.serve(0);
   CHECK(responses.saved.at(0).has_value());
   CHECK(!responses.loaded.at(0).is_deferred);
-  CHECK(responses.loaded.at(1).reminders.size() == kMaxLoadedNames);
-  CHECK(responses.loaded.at(1).is_deferred);
+  CHECK(responses.loaded.at(1).own_rows.size() == kMaxLoadedOthers);
+  CHECK(!responses.loaded.at(1).is_deferred);
 }
 
 }  // namespace

@@ -244,7 +244,7 @@ TEST_CASE_FIXTURE(Following, "an operator cannot remove the position and keep th
   kit.catch_up<Digest>();
   const storage::DueMessage row = database->list_messages({.id = id})->front().message;
   for (const storage::Repair& removal :
-       {storage::drop_message(id, row.number), storage::cancel_reminder(id, row.reminder)}) {
+       {storage::drop_message(id, row.number), storage::cancel_row(id, row.key)}) {
     const auto refused = storage::apply_repair(*database, removal);
     REQUIRE_FALSE(refused);
     CHECK(refused.error().is(ErrorCode::invalid_argument));

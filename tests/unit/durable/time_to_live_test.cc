@@ -111,14 +111,13 @@ TEST_CASE_FIXTURE(Expiring, "the time to live does not count against the limit o
 
 TEST_CASE("an expiry keeps owed work as dead letters while no type of rows exceeds its limit") {
   const WallTime end(1h), now = end + storage::Expiry::kLongestDelay;
-  const storage::Effect expiry = storage::add_row(
-      storage::work::Expiry{20s, storage::work::Expiry::Delay{end, now}}, Duration::zero());
+  const storage::StoredExpiry expiry{20s, storage::StoredExpiry::Delay{end, now}};
   storage::Loaded row{.token = {}, .state = {"test.State", ""}, .now = now};
-  row.reminders.push_back({expiry.key, now, expiry.schedule});
+  row.own_rows.push_back({.key = {storage::RowKind::expiry}, .due = now, .expiry = expiry});
   for (std::size_t i = 0; i < storage::kMaxLoadedActivities; ++i) {
-    const std::string name = storage::row_name(storage::work::Activity{std::to_string(i)});
-    row.reminders.push_back({name, now});
-    row.waiting.push_back({std::ssize(row.reminders), name, now});
+    const storage::RowKey key{storage::RowKind::activity, std::to_string(i)};
+    row.own_rows.push_back({key, now});
+    row.waiting.push_back({std::ssize(row.own_rows), key, now});
   }
   const storage::Transaction erasure = storage::Expiry(20s).on_load(row, TimePoint());
   const auto given_up =

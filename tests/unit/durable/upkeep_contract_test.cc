@@ -30,7 +30,7 @@ ON_EACH_ENGINE("an erasure removes all of one actor, in steps, and keeps only it
   constexpr std::int64_t kRows = Erasure::kRowsPerStep + 10;
   Writer gone(db, "a/1"), other(db, "a/10");
   for (Writer* actor : {&gone, &other}) {
-    std::vector<Effect> effects = {{Op::remind, "activity:pay", 3'600'000, "secret"},
+    std::vector<Effect> effects = {{Op::remind, "pay", 3'600'000, "secret", "", RowKind::activity},
                                    {Op::event, "test.Event", 1, "secret"}};
     for (std::int64_t i = 0; i < (actor == &gone ? kRows : 1); ++i) {
       effects.push_back({Op::send, actor->id, 0, "secret"});
@@ -108,7 +108,7 @@ void check_large_table(Store& store, const std::string& table, const std::string
        {MessageQuery{.only_failed = true, .only_sent = true},
         MessageQuery{.only_failed = true, .only_reminders = true},
         MessageQuery{.only_reminders = true, .only_dead_letters = true},
-        MessageQuery{.reminder_prefix = "activity:", .only_reminders = true}})
+        MessageQuery{.kind = RowKind::activity, .only_reminders = true}})
     CHECK(value_of(db->list_messages(query)).empty());
 
   store.sql("UPDATE " + table + " SET body = " + megabyte + " WHERE id <= 'a/100012'");

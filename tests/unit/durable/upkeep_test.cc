@@ -71,7 +71,7 @@ struct Office : Fixture {
   void restore(const storage::DueMessage& reminder) {
     engine_test::Writer(*database->connection, "clerk/a")
         .commit(
-            {{Op::forget}, {Op::remind, reminder.reminder, 0, reminder.body, reminder.schedule}});
+            {{Op::forget}, {Op::remind, reminder.key.name, 0, reminder.body, reminder.schedule}});
   }
 
   const GrainOf<Clerk> clerk{"a"};

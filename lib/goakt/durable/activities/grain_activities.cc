@@ -44,9 +44,13 @@ std::string failure_type_of(const Error& error) {
   return std::string(error_name(error.code()));
 }
 
-// Adds the effects that put `row` in the place of the one with its name.
+storage::RowKey key_of_activity(std::string name) {
+  return {storage::RowKind::activity, std::move(name)};
+}
+
+// Adds the effects that put `row` in the place of the one with its key.
 void add_replacement(std::vector<Effect>& effects, Effect row) {
-  effects.push_back({Effect::Op::forget, row.key});
+  effects.push_back(storage::remove_row(row.row_key()));
   effects.push_back(std::move(row));
 }
 
@@ -58,18 +62,17 @@ storage::Value new_activity(std::string_view kind, std::string_view nonce, stora
   stored.set_id(storage::activity_id(nonce));
   stored.mutable_request()->set_type_url(std::string(kTypeUrlPrefix) + request.type);
   stored.mutable_request()->set_value(std::move(request.bytes));
-  return storage::work::Activity::unfinished(stored.SerializeAsString());
+  return storage::unfinished_activity(stored.SerializeAsString());
 }
 
 // The row is removed by its name, before the handler's effects can use that name again. After a
 // refusal, the outcome is stored, and its further failures are counted as those of any message.
 void UnstoredOutcome::settle(bool is_refused, std::vector<Effect>& effects) const {
   if (!is_refused) {
-    effects.insert(effects.begin(), Effect{Effect::Op::forget, row.reminder});
+    effects.insert(effects.begin(), storage::remove_row(row.key));
     return;
   }
-  const std::chrono::milliseconds delay = storage::retry_delay(0);
-  add_replacement(effects, {Effect::Op::remind, row.reminder, delay.count(), row.body});
+  add_replacement(effects, storage::add_row(row.key, storage::retry_delay(0), row.body));
 }
 
 // It has a ticket while it waits, and an attempt, with its slot, until the outcome arrives.
@@ -79,14 +82,13 @@ struct GrainActivities::Entry {
   }
 
   Effect row_with(storage::Value message, Duration delay, std::string nonce = {}) const {
-    return {Effect::Op::remind, reminder,
-            std::chrono::ceil<std::chrono::milliseconds>(delay).count(),
-            encode(storage::MessageBody{std::move(message), sender, context, 0, std::move(nonce),
-                                        http_request_id})};
+    return storage::add_row(key_of_activity(name), delay,
+                            encode(storage::MessageBody{std::move(message), sender, context, 0,
+                                                        std::move(nonce), http_request_id}));
   }
 
   Effect row(Duration delay) const {
-    return row_with(storage::work::Activity::unfinished(stored.SerializeAsString()), delay);
+    return row_with(storage::unfinished_activity(stored.SerializeAsString()), delay);
   }
 
   // If an activity is repeated after a restore, its notice may have another count of attempts or
@@ -95,8 +97,8 @@ struct GrainActivities::Entry {
     const bool is_notice = message.type == ActivityFailed::descriptor()->full_name() ||
                            message.type == ActivityAccepted::descriptor()->full_name();
     const storage::Value only_type{message.type, {}};
-    std::string nonce =
-        storage::derived_nonce(stored.id(), reminder, is_notice ? only_type : message);
+    std::string nonce = storage::derived_nonce(
+        stored.id(), storage::label_of(key_of_activity(name)), is_notice ? only_type : message);
     return row_with(std::move(message), Duration::zero(), std::move(nonce));
   }
 
@@ -126,14 +128,14 @@ struct GrainActivities::Entry {
 
   template <class Notice>
   storage::Value with_activity(Notice notice) const {
-    notice.set_name(std::string(storage::activity_name(reminder)));
+    notice.set_name(name);
     notice.set_kind(stored.kind());
     notice.set_id(stored.id());
     *notice.mutable_request() = stored.request();
     return {std::string(notice.GetTypeName()), notice.SerializeAsString()};
   }
 
-  std::string reminder;
+  std::string name;
   std::uint64_t serial = 0;  // distinguishes it from other entries of that name
   std::string sender;
   MessageContext::Values context;
@@ -152,10 +154,10 @@ GrainActivities::~GrainActivities() = default;
 // -- Rows
 
 // The error says why this node cannot run the activity.
-Result<std::unique_ptr<GrainActivities::Entry>> GrainActivities::read(const std::string& reminder,
+Result<std::unique_ptr<GrainActivities::Entry>> GrainActivities::read(const std::string& name,
                                                                       storage::MessageBody body) {
   auto entry = std::make_unique<Entry>();
-  entry->reminder = reminder;
+  entry->name = name;
   entry->serial = ++serials_;
   entry->sender = std::move(body.sender);
   entry->context = std::move(body.context);
@@ -175,48 +177,46 @@ Result<std::unique_ptr<GrainActivities::Entry>> GrainActivities::read(const std:
   return entry;
 }
 
-void GrainActivities::replace_row(const std::string& reminder, std::optional<Effect> row,
+void GrainActivities::replace_row(const std::string& name, std::optional<Effect> row,
                                   const storage::DueMessage* fetched) {
   storage::Transaction changes;
   if (fetched != nullptr) changes.effects.push_back({Effect::Op::done, {}, fetched->number});
   if (row)
     add_replacement(changes.effects, *std::move(row));
   else
-    changes.effects.push_back({Effect::Op::forget, reminder});
+    changes.effects.push_back(storage::remove_row(key_of_activity(name)));
   host_.add_step(std::move(changes));
 }
 
 void GrainActivities::on_effects(std::vector<Effect>& effects) {
   for (Effect& effect : effects) {
-    if (effect.op == Effect::Op::forget) cancel(effect.key);
-    if (effect.op != Effect::Op::remind || !storage::is_row_of<storage::work::Activity>(effect.key))
-      continue;
+    if (effect.op == Effect::Op::forget) cancel(effect);
+    if (effect.op != Effect::Op::remind || effect.kind != storage::RowKind::activity) continue;
     Result<storage::MessageBody> body = storage::decode_message_body(effect.body);
     GOAKT_ASSERT(body.has_value());
-    if (!storage::work::Activity::is_unfinished(body->message)) continue;
+    if (!storage::is_unfinished_activity(body->message)) continue;
     // If this node cannot run it, the row stays due, and on_due() reports that.
     if (auto entry = read(effect.key, *std::move(body))) effect = admit(*std::move(entry));
   }
 }
 
-// An empty name stands for all, as in Effect::Op::forget.
-void GrainActivities::cancel(const std::string& reminder) {
-  if (reminder.empty())
+void GrainActivities::cancel(const Effect& removal) {
+  if (removal.forgets_all())
     entries_.clear();
-  else
-    entries_.erase(reminder);
-  if (unstored_outcome_ && (reminder.empty() || reminder == unstored_outcome_->reminder)) {
+  else if (removal.kind == storage::RowKind::activity)
+    entries_.erase(removal.key);
+  if (unstored_outcome_ && forgets(removal, unstored_outcome_->key)) {
     uncommitted_outcomes_.push_back(*std::exchange(unstored_outcome_, std::nullopt));
     host_.after_commit([this] { uncommitted_outcomes_.erase(uncommitted_outcomes_.begin()); });
   }
 }
 
 Status GrainActivities::on_due(const storage::DueMessage& due, storage::MessageBody body) {
-  if (const auto known = entries_.find(due.reminder); known != entries_.end()) {
-    replace_row(due.reminder, known->second->leased_row(), &due);
+  if (const auto known = entries_.find(due.key.name); known != entries_.end()) {
+    replace_row(due.key.name, known->second->leased_row(), &due);
     return {};
   }
-  Result<std::unique_ptr<Entry>> entry = read(due.reminder, std::move(body));
+  Result<std::unique_ptr<Entry>> entry = read(due.key.name, std::move(body));
   if (leaves_for_newer_member(entry)) return {};
   if (!entry) return unexpected(std::move(entry).error());
 
@@ -227,7 +227,7 @@ Status GrainActivities::on_due(const storage::DueMessage& due, storage::MessageB
   if (stored.running()) stored.set_interruptions(stored.interruptions() + 1);
   stored.set_running(false);
   if (stored.interruptions() < kMaxInterruptions || (*entry)->kind->options().attempts == 0) {
-    replace_row(due.reminder, admit(*std::move(entry)), &due);
+    replace_row(due.key.name, admit(*std::move(entry)), &due);
     return {};
   }
   const Error error =
@@ -235,7 +235,7 @@ Status GrainActivities::on_due(const storage::DueMessage& due, storage::MessageB
                                      " attempts in a row were interrupted, for example by a crash");
   record_failure(**entry, error);
   queue_.fetch_after_commit();
-  replace_row(due.reminder, (*entry)->row_of_outcome((*entry)->failure_notice(error)), &due);
+  replace_row(due.key.name, (*entry)->row_of_outcome((*entry)->failure_notice(error)), &due);
   return {};
 }
 
@@ -257,9 +257,9 @@ bool GrainActivities::leaves_for_newer_member(const Result<std::unique_ptr<Entry
 // Returns a function for any thread, which passes its argument to receive().
 template <class What>
 auto GrainActivities::reporter_for(const Entry& entry) {
-  return [grain = pid_of(cell_), weak = weak_from_this(), reminder = entry.reminder,
+  return [grain = pid_of(cell_), weak = weak_from_this(), name = entry.name,
           serial = entry.serial](What what) {
-    post(grain, [weak, update = Update{reminder, serial, std::move(what)}](Cell&) mutable {
+    post(grain, [weak, update = Update{name, serial, std::move(what)}](Cell&) mutable {
       if (const auto self = weak.lock()) self->receive(std::move(update));
     });
   };
@@ -275,7 +275,7 @@ void GrainActivities::receive(Update update) {
 
 // Returns null if the activity has been cancelled or replaced.
 GrainActivities::Entry* GrainActivities::addressee_of(const Update& update) const {
-  const auto found = entries_.find(update.reminder);
+  const auto found = entries_.find(update.name);
   if (found == entries_.end() || found->second->serial != update.serial) return nullptr;
   return found->second.get();
 }
@@ -288,7 +288,7 @@ Effect GrainActivities::admit(std::unique_ptr<Entry> added) {
     entry.ticket = entry.kind->wait_for_slot(entry.stored.request().value().size(),
                                              reporter_for<SlotPtr>(entry));
   // If the line is full, the activity waits in the database alone.
-  if (slot || entry.ticket) entries_.insert_or_assign(entry.reminder, std::move(added));
+  if (slot || entry.ticket) entries_.insert_or_assign(entry.name, std::move(added));
   return slot ? begin_attempt(entry, std::move(slot)) : entry.leased_row();
 }
 
@@ -297,8 +297,7 @@ Effect GrainActivities::begin_attempt(Entry& entry, SlotPtr slot) {
   stored.set_attempts(stored.attempts() + 1);
   stored.set_running(true);
   stored.set_waits(0);
-  AttemptInfo info{stored.id(), std::string(storage::activity_name(entry.reminder)),
-                   grain_id_of(cell_), stored.attempts()};
+  AttemptInfo info{stored.id(), entry.name, grain_id_of(cell_), stored.attempts()};
   if (!entry.context.empty()) info.context = make_context(entry.context);
   entry.ticket.reset();
   entry.attempt = std::make_shared<Attempt>(*cell_.system, std::move(slot), std::move(info),
@@ -311,7 +310,7 @@ Effect GrainActivities::begin_attempt(Entry& entry, SlotPtr slot) {
 }
 
 void GrainActivities::end_attempt(Entry& entry, Outcome outcome) {
-  if (outcome && outcome->type.empty()) return replace_row(entry.reminder, std::nullopt);
+  if (outcome && outcome->type.empty()) return replace_row(entry.name, std::nullopt);
   if (outcome) return conclude(entry, *std::move(outcome));
   const Error& error = outcome.error();
   if (!is_postponement(error)) record_failure(entry, error);
@@ -327,7 +326,7 @@ void GrainActivities::end_attempt(Entry& entry, Outcome outcome) {
   const auto earlier = static_cast<unsigned>(stored.attempts() - 1);
   // The backoff spreads the activities to which a service has named the same time.
   const Duration pause = retry_after_in(error) + options.backoff.jittered(earlier, Rng::local());
-  replace_row(entry.reminder, entry.row(pause));
+  replace_row(entry.name, entry.row(pause));
 }
 
 void GrainActivities::record_failure(const Entry& entry, const Error& error) {
@@ -338,7 +337,7 @@ void GrainActivities::record_failure(const Entry& entry, const Error& error) {
       make_context(entry.context, {.http_request_id = entry.http_request_id});
   host_.record_failure(
       {.kind = storage::Failure::Kind::activity,
-       .name = std::string(storage::activity_name(entry.reminder)),
+       .name = entry.name,
        .message_type = entry.kind->factory()->request->name,
        .attempt = entry.stored.attempts(),
        .error_type = std::string(is_accepted ? storage::Failure::kAcceptedErrorType : ""),
@@ -353,8 +352,9 @@ void GrainActivities::conclude(const Entry& entry, storage::Value message) {
   Effect row = entry.row_of_outcome(std::move(message));
   // The interruption may have been a crash in the handler of an outcome. So this one waits for a
   // poll, which leaves the trace that IsolatedRetries needs if the process ends again.
-  if (entry.stored.interruptions() != 0) return replace_row(entry.reminder, std::move(row));
-  unstored_outcome_ = storage::DueMessage{.reminder = entry.reminder, .body = std::move(row.body)};
+  if (entry.stored.interruptions() != 0) return replace_row(entry.name, std::move(row));
+  unstored_outcome_ =
+      storage::DueMessage{.key = key_of_activity(entry.name), .body = std::move(row.body)};
   if (entry.stored.attempts() > 1 || is_suspended_ || !queue_.is_ready_for_outcome())
     store_outcome();
 }
@@ -362,7 +362,7 @@ void GrainActivities::conclude(const Entry& entry, storage::Value message) {
 void GrainActivities::add_outcome_to(storage::Transaction& changes) {
   storage::DueMessage outcome = *std::exchange(unstored_outcome_, std::nullopt);
   add_replacement(changes.effects,
-                  {Effect::Op::remind, outcome.reminder, 0, std::move(outcome.body)});
+                  storage::add_row(outcome.key, Duration::zero(), std::move(outcome.body)));
   queue_.fetch_after_commit();
 }
 
@@ -385,8 +385,8 @@ void GrainActivities::store(Update update) {
   Entry* const entry = addressee_of(update);
   if (entry == nullptr) return;
   if (SlotPtr* const slot = std::get_if<SlotPtr>(&update.what))
-    return replace_row(update.reminder, begin_attempt(*entry, std::move(*slot)));
-  const auto ended = entries_.extract(update.reminder);
+    return replace_row(update.name, begin_attempt(*entry, std::move(*slot)));
+  const auto ended = entries_.extract(update.name);
   end_attempt(*ended.mapped(), std::get<Outcome>(std::move(update.what)));
 }
 
@@ -427,11 +427,11 @@ void GrainActivities::suspend(bool restarts) {
 void GrainActivities::hand_back() {
   for (Update& update : std::exchange(updates_, {}))
     if (std::holds_alternative<Outcome>(update.what)) store(std::move(update));
-  for (const auto& [reminder, entry] : std::exchange(entries_, {})) {
+  for (const auto& [name, entry] : std::exchange(entries_, {})) {
     if (!host_.has_room()) break;  // The other rows become due by themselves.
     entry->stored.set_running(false);
     queue_.fetch_after_commit();
-    replace_row(reminder, entry->row(Duration::zero()));
+    replace_row(name, entry->row(Duration::zero()));
   }
 }
 

@@ -56,7 +56,7 @@ struct UnstoredOutcome {
 //
 // The outcome of an activity (its result or final failure) usually goes straight to the grain's
 // handler, whose transaction removes the row. If the handler cannot run at once, the outcome is
-// stored in place of the row, as an ordinary reminder.
+// stored in place of the row, and delivered like a reminder.
 //
 // Invariant: for each activity or outcome that this object holds, a row with the activity's name
 // exists as of the grain's latest transaction. The activity or outcome is dropped from memory when
@@ -134,19 +134,19 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
 
  private:
   struct Entry;
-  using Entries = std::map<std::string, std::unique_ptr<Entry>, std::less<>>;  // by reminder
+  using Entries = std::map<std::string, std::unique_ptr<Entry>, std::less<>>;  // by name
   using SlotPtr = std::unique_ptr<ActivityKind::Slot>;
   using Outcome = Result<storage::Value>;
 
   // A notification to a durable grain about one of its activities. It says either that the activity
   // may start, because its concurrency limit now allows it, or that an attempt has ended.
   struct Update {
-    std::string reminder;
+    std::string name;
     std::uint64_t serial;
     std::variant<SlotPtr, Outcome> what;
   };
 
-  Result<std::unique_ptr<Entry>> read(const std::string& reminder, storage::MessageBody body);
+  Result<std::unique_ptr<Entry>> read(const std::string& name, storage::MessageBody body);
   bool leaves_for_newer_member(const Result<std::unique_ptr<Entry>>& entry);
   template <class What>
   auto reporter_for(const Entry& entry);
@@ -160,11 +160,11 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
   void record_failure(const Entry& entry, const Error& error);
   void conclude(const Entry& entry, storage::Value message);
 
-  void replace_row(const std::string& reminder, std::optional<storage::Effect> row,
+  void replace_row(const std::string& name, std::optional<storage::Effect> row,
                    const storage::DueMessage* fetched = nullptr);
   void receive(Update update);
   void store(Update update);
-  void cancel(const std::string& reminder);
+  void cancel(const storage::Effect& removal);
   void hand_back();
   void watch_for_stall();
   void check_for_stall();

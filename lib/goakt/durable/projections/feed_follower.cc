@@ -8,7 +8,6 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/durable/catalog/recorded_types.h"
 #include "goakt/durable/catalog/type_catalog.h"
-#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/stable_id.h"
 
 #include <algorithm>
@@ -22,10 +21,10 @@ using storage::ProjectionPosition;
 
 Result<std::shared_ptr<FeedFollower>> FeedFollower::start(Host host, const storage::Loaded& row) {
   ProjectionPosition position;
-  const auto stored = std::ranges::find_if(
-      row.reminders, storage::is_row_of<storage::work::Position>, &storage::StoredReminder::name);
-  if (stored != row.reminders.end()) {
-    GOAKT_TRY(position, ProjectionPosition::decode(stored->schedule));
+  const auto stored = std::ranges::find(row.own_rows, storage::RowKey{storage::RowKind::position},
+                                        &storage::OwnRow::key);
+  if (stored != row.own_rows.end()) {
+    GOAKT_TRY(position, ProjectionPosition::decode(stored->body));
   }
   auto follower = std::make_shared<FeedFollower>(std::move(host), std::move(position));
   if (!follower->is_stopped_) follower->read();
@@ -248,7 +247,7 @@ void FeedFollower::store_position(storage::Transaction& changes) {
 }
 
 void FeedFollower::renew(storage::Save& save) {
-  const storage::DueMessage stored{.reminder = storage::row_name(storage::work::Position{})};
+  const storage::RowKey stored{storage::RowKind::position};
   const auto removes_it = [&](const storage::Effect& effect) { return forgets(effect, stored); };
   if (std::ranges::any_of(save.effects, removes_it)) save.effects.push_back(position_.reminder());
   is_removed_ = false;

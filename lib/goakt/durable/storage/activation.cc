@@ -71,20 +71,20 @@ DueMessage Activation::take_message() {
 
 void Activation::forget_reminders(const Effect& effect) {
   std::erase_if(fetched_, [&](const DueMessage& message) {
-    return forgets(effect, message) && unsettled_.erase(message.number) != 0;
+    return forgets(effect, message.key) && unsettled_.erase(message.number) != 0;
   });
 }
 
 bool Activation::is_forgotten(const DueMessage& message) const {
   return std::ranges::any_of(unsent_.effects,
-                             [&](const Effect& effect) { return forgets(effect, message); });
+                             [&](const Effect& effect) { return forgets(effect, message.key); });
 }
 
 // Returns true if the database may have something that goes before all fetched messages.
 bool Activation::needs_fetch() const {
   if (fetched_.empty()) return may_have_messages_ || may_have_retries_;
   if (fetched_[0].attempts > 0) return may_have_messages_;
-  return may_have_reminders_ && fetched_[0].reminder.empty();
+  return may_have_reminders_ && fetched_[0].key.is_sent();
 }
 
 bool Activation::has_unsent_key() const {
@@ -150,7 +150,7 @@ void Activation::on_success(std::vector<DueMessage> fetched) {
   for (const DueMessage& message : fetched) {
     bytes += message.body.size();
     if (message.attempts > 0) ++retries;
-    if (message.reminder.empty()) highest_sent_ = std::max(highest_sent_, message.number);
+    if (message.key.is_sent()) highest_sent_ = std::max(highest_sent_, message.number);
   }
   const bool is_cut_off = bytes >= kMaxFetchedBytes;
   may_have_messages_ |= fetched.size() - retries >= fetch_limit_ || (is_cut_off && retries == 0);

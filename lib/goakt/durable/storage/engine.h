@@ -13,6 +13,8 @@
 #include "goakt/durable/storage/upkeep.h"
 
 #include <algorithm>
+#include <chrono>
+#include <compare>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -51,20 +53,52 @@ struct Value {
   std::string bytes;  // the protobuf encoding
 };
 
+// What a row of the table `messages` is (docs/internals/storage.md#waiting-work). SQLite stores
+// these numbers, and rows are listed in this order.
+enum class RowKind : std::uint8_t {
+  message,   // Some actor has sent it. An actor sets the rows of all other kinds for itself.
+  expiry,    // It is due when the time to live of the state ends; see expiry.h.
+  position,  // Its body is the ProjectionPosition.
+  activity,  // Its body has the request or, after the activity has ended, the outcome.
+  reminder,
+};
+
+// Identifies a row among those that an actor has set for itself. All sent messages have one key.
+struct RowKey {
+  RowKind kind = RowKind::message;
+  std::string name = {};  // of a reminder or an activity
+
+  bool is_sent() const { return kind == RowKind::message; }
+
+  auto operator<=>(const RowKey&) const = default;
+};
+
+// The content of a row of the kind RowKind::expiry.
+struct StoredExpiry {
+  // The state is kept beyond its time to live, because the grain still has outstanding work.
+  struct Delay {
+    WallTime end;    // of the time to live
+    WallTime limit;  // of the wait
+  };
+
+  std::chrono::milliseconds time_to_live{};  // with which the row was set
+  std::optional<Delay> delay = {};           // Without one, the row is due when that time ends.
+};
+
 // An operation that a save performs in the same transaction as the write of the state, such as
 // sending a durable message or removing a reminder.
 struct Effect {
   // Each operation says which of the other members it uses.
   enum class Op : std::uint8_t {
-    send,       // Adds the message `body` for the actor `key`. It is due at once. If `number` is
-                // not 0, the sender takes its wake-up for that many milliseconds, as a poll would.
-    done,       // Removes the actor's message `number`.
-    fail,       // Keeps the error `key` with the message `number`, which is due again after
-                // retry_delay().
-    give_up,    // Like `fail`, but the message becomes a dead letter, which is not due until
-                // Connection::retry_message().
-    forget,     // Removes the actor's reminder `key`, or all its reminders if `key` is empty.
-    remind,     // Adds the reminder `key` with `body` and `schedule`, due in `number` milliseconds.
+    send,     // Adds the message `body` for the actor `key`. It is due at once. If `number` is
+              // not 0, the sender takes its wake-up for that many milliseconds, as a poll would.
+    done,     // Removes the actor's message `number`.
+    fail,     // Keeps the error `key` with the message `number`, which is due again after
+              // retry_delay().
+    give_up,  // Like `fail`, but the message becomes a dead letter, which is not due until
+              // Connection::retry_message().
+    forget,   // Removes the actor's row with that `kind` and the name `key`; see forgets_all().
+    remind,   // Adds such a row with `body`, `schedule` and `expiry`, due in `number` milliseconds.
     remind_at,  // Like `remind`, but `number` is the due time, in milliseconds since 1970.
     event,      // Appends the event `body` of type `key`, with the tag `number`.
     reply,      // Keeps `body` under the idempotency key `key` for `number` milliseconds.
@@ -76,6 +110,13 @@ struct Effect {
   std::int64_t number = 0;    // of a message, a delay, or a tag
   std::string body = {};      // of a message, an event or a reply
   std::string schedule = {};  // of a recurring reminder; the database does not interpret it
+  RowKind kind = RowKind::reminder;
+  StoredExpiry expiry = {};
+
+  RowKey row_key() const { return {kind, key}; }
+
+  // Returns true for a `forget` of no particular row, which removes all but the sent messages.
+  bool forgets_all() const { return op == Op::forget && kind == RowKind::reminder && key.empty(); }
 };
 
 // Returns the bytes that a state and effects take.
@@ -101,19 +142,20 @@ inline std::chrono::seconds retry_delay(int earlier_failures) {
 
 // A load returns all reminders of a grain, or more than this, which shows that there are too many.
 inline constexpr std::size_t kMaxLoadedReminders = 10'000;
-// Likewise for its activities, unless it has too many reminders.
+// Likewise for its activities.
 inline constexpr std::size_t kMaxLoadedActivities = 10'000;
-// Has room for both, for an expiry, a position and one more row; see rest_of_load().
-inline constexpr std::size_t kMaxLoadedNames = kMaxLoadedReminders + kMaxLoadedActivities + 3;
+// The limit of the rows whose kinds precede RowKind::reminder. It has room for an expiry, a
+// position and one activity too many.
+inline constexpr std::size_t kMaxLoadedOthers = kMaxLoadedActivities + 3;
 
-// Describes a reminder of a durable grain as it is stored in the table `messages`, but without its
-// body. The storage engine treats every row that has a name as a reminder. This struct therefore
-// also describes the rows of activities, expiries and projection positions (see durable_work.h).
-struct StoredReminder {
-  std::string name;             // Effect::key
+// Describes a row that a durable grain has set for itself, as a load returns it.
+struct OwnRow {
+  RowKey key;
   WallTime due{};               // see MessageRow::due
   std::string schedule = {};    // Effect::schedule
   bool is_dead_letter = false;  // see MessageRow::is_dead_letter
+  StoredExpiry expiry = {};     // Effect::expiry
+  std::string body = {};        // only that of a position
 };
 
 // Describes a durable message or a reminder that is waiting to be handled, without its body. Dead
@@ -123,7 +165,7 @@ struct WaitingMessage {
   static constexpr std::size_t kMaxLoaded = 2 * kMaxLoadedReminders;
 
   std::int64_t number = 0;  // see DueMessage
-  std::string reminder;     // likewise
+  RowKey key;               // likewise
   WallTime due{};           // see MessageRow::due
   bool has_failed = false;  // in an earlier attempt
 };
@@ -150,8 +192,8 @@ struct Loaded {
   bool has_more_keys = false;  // than that
   // Distinguishes the row from earlier and later ones of the actor. It is greater for newer rows.
   std::int64_t created = 0;
-  // The actor's rows that have names, in the bytewise order of these; see kMaxLoadedReminders.
-  std::vector<StoredReminder> reminders = {};
+  // In the order of their keys, with names compared bytewise; see kMaxLoadedReminders.
+  std::vector<OwnRow> own_rows = {};
   WallTime now{};  // by the database's clock
   // The actor's messages with the lowest numbers. They are read only if Expiry::is_due().
   std::vector<WaitingMessage> waiting = {};
@@ -240,17 +282,17 @@ struct Verify {
 // database.
 struct DueMessage {
   std::int64_t number = 0;    // increases in the order of the sends; see also NetEffect
-  std::string reminder = {};  // its name; empty for a message of Effect::Op::send
+  RowKey key = {};            // what it is
   std::string body = {};      // see message_body.h
   std::string schedule = {};  // Effect::schedule
   int attempts = 0;           // that have failed
   WallTime fetched_at{};      // by the database's clock; only a Verify sets it
 };
 
-// Returns true if the effect removes the message because it is a reminder.
-inline bool forgets(const Effect& effect, const DueMessage& message) {
-  return effect.op == Effect::Op::forget && !message.reminder.empty() &&
-         (effect.key.empty() || effect.key == message.reminder);
+// Returns true if the effect removes the row with that key.
+inline bool forgets(const Effect& effect, const RowKey& row) {
+  if (effect.forgets_all()) return !row.is_sent();
+  return effect.op == Effect::Op::forget && effect.kind == row.kind && effect.key == row.name;
 }
 
 // The result of a Verify: the messages of one queue after the other.
@@ -394,40 +436,39 @@ struct MessageRow {
 
 // A query for stored durable messages and reminders. The results are ordered by grain id, and then
 // by the sequence number that each message and reminder has (DueMessage::number). With
-// `only_reminders`, they are ordered by grain id and reminder name instead, because a reminder can
+// `only_reminders`, they are ordered by grain id and RowKey instead, because a reminder can
 // get a new number when it is set again.
 struct MessageQuery {
   std::string id = {};               // empty: of all actors
-  std::string reminder = {};         // with `only_reminders`, only the one of that name
-  std::string reminder_prefix = {};  // with `only_reminders`, only names that begin with it
+  std::optional<RowKind> kind = {};  // with `only_reminders`, only the rows of that kind
+  std::string name = {};             // with `only_reminders`, only the rows of that name
   bool only_failed = false;          // those with a failed attempt
-  bool only_sent = false;            // those without a name
-  bool only_reminders = false;       // those with a name
+  bool only_sent = false;            // those of RowKind::message
+  bool only_reminders = false;       // those of all other kinds
   bool only_dead_letters = false;    // see MessageRow::is_dead_letter
   // Selects the positions of all projections instead, with work in proportion to the kinds.
   bool only_positions = false;
-  std::string after_id = {};        // of the last row of the previous page
-  std::int64_t after_number = 0;    // of that row, unless `only_reminders` is set
-  std::string after_reminder = {};  // of that row, if it is set
-  std::string last_id = {};         // unless it is empty, no later actors are examined
-  std::size_t limit = 100;          // of rows
+  std::string after_id = {};      // of the last row of the previous page
+  std::int64_t after_number = 0;  // of that row, unless `only_reminders` is set
+  RowKey after_key = {};          // of that row, if it is set
+  std::string last_id = {};       // unless it is empty, no later actors are examined
+  std::size_t limit = 100;        // of rows
 
   // Bounds the work for filters that few rows pass; see MessageRow::ends_scan. While fewer messages
   // than this have failed, `only_failed` and `only_dead_letters` examine no others.
   static constexpr std::int64_t kMaxExamined = 10'000;
-  // A name without `reminder_prefix` is skipped within an index. About this many of them count as
+  // A row of another `kind` is skipped within an index. About this many of them count as
   // one examined row.
   static constexpr std::int64_t kSkippedPerRow = 100;
 
-  bool selects_name(std::string_view name) const {
-    return name.starts_with(reminder_prefix) && (name.empty() ? !only_reminders : !only_sent) &&
-           (!only_reminders || reminder.empty() || name == reminder);
+  bool selects(const RowKey& key) const {
+    if (key.is_sent()) return !only_reminders;
+    return !only_sent && kind.value_or(key.kind) == key.kind && (name.empty() || key.name == name);
   }
 
   // Returns true if a row passes the filters for which a database may have no index.
-  bool passes(std::string_view name, int attempts, bool is_dead_letter) const {
-    return selects_name(name) && (!only_failed || attempts > 0) &&
-           (!only_dead_letters || is_dead_letter);
+  bool passes(const RowKey& key, int attempts, bool is_dead_letter) const {
+    return selects(key) && (!only_failed || attempts > 0) && (!only_dead_letters || is_dead_letter);
   }
 };
 

@@ -19,7 +19,7 @@ namespace goakt::storage {
 
 // Implements the time to live of one durable grain's state. It does no I/O.
 //
-// The expiry time is stored like a reminder (work::Expiry), but is never delivered to a handler.
+// The expiry time is stored in a row (StoredExpiry) that is never delivered to a handler.
 // Each change of the state restarts the time to live. Whether a state has expired is decided only
 // when the state is loaded, by the clock of the database. A grain that is active at its expiry time
 // therefore reloads its state, so active and inactive grains behave alike.
@@ -32,6 +32,7 @@ class Expiry {
   // It counts from the first load that finds owed work, so an outage before does not use it up. No
   // retry_delay() is longer.
   static constexpr std::chrono::minutes kLongestDelay{10};
+  static constexpr std::chrono::milliseconds kLongestTimeToLive = std::chrono::years(100);
 
   // Returns true if the stored time to live has ended, so that on_load() needs Loaded::waiting.
   GOAKT_INTERNAL_API static bool is_due(const Loaded& row);
@@ -70,19 +71,19 @@ class Expiry {
   bool is_last_attempt(const DueMessage& message, TimePoint now) const;
 
  private:
-  // Identifies a reminder by its name, and a sent message by its number.
-  using WorkKey = std::pair<std::string, std::int64_t>;
+  // Identifies a sent message by its number, and any other row by its key.
+  using WorkKey = std::pair<RowKey, std::int64_t>;
 
   // The state of an expiry that has been postponed. The time to live of the grain's state has run
   // out, but the grain must first finish its outstanding messages, reminders and activities.
   struct Delay {
-    work::Expiry stored;
+    StoredExpiry stored;
     std::set<WorkKey> owed;
     std::set<WorkKey> untried;  // those of them that are due, and have not failed
   };
 
-  static WorkKey key_of(const std::string& reminder, std::int64_t number) {
-    return {reminder, reminder.empty() ? number : 0};
+  static WorkKey key_of(const RowKey& row, std::int64_t number) {
+    return {row, row.is_sent() ? number : 0};
   }
 
   bool has_untried_work() const { return delay_ && !delay_->untried.empty(); }
@@ -92,7 +93,7 @@ class Expiry {
   }
 
   void on_write(const Value& state, const Clock& clock);
-  void begin_delay(const Loaded& row, const work::Expiry& stored);
+  void begin_delay(const Loaded& row, const StoredExpiry& stored);
   void follow_owed_work(std::vector<Effect>& effects);
   void set_row(std::vector<Effect>& effects, Duration left) const;
 

@@ -4,6 +4,7 @@
 #include "goakt/base/formats/utf8.h"
 #include "goakt/base/text.h"
 #include "goakt/durable/storage/delivery_failed.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/stable_id.h"
 
@@ -21,7 +22,7 @@ Effect notice_to_sender(std::string_view id, const DueMessage& message, MessageB
                         const Error& error) {
   DeliveryFailed notice;
   notice.set_receiver(short_utf8(id));
-  notice.set_reminder(message.reminder);
+  notice.set_reminder(label_of(message.key));
   notice.mutable_message()->set_type_url("type.googleapis.com/" + body.message.type);
   notice.mutable_message()->set_value(std::move(body.message.bytes));
   notice.set_error(stored_error(error.message()));

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <string_view>
+#include <utility>
 
 namespace goakt::storage {
 
@@ -12,17 +13,21 @@ std::vector<NetEffect> net_effects(std::span<const Effect> effects) {
   using Op = Effect::Op;
   std::vector<NetEffect> net;
   net.reserve(effects.size());
-  std::set<std::string_view> forgotten_later;
-  std::map<std::string_view, std::size_t> set_later;  // with the index in `net`
+  using Key = std::pair<RowKind, std::string_view>;
+  bool are_all_forgotten_later = false;
+  std::set<Key> forgotten_later;
+  std::map<Key, std::size_t> set_later;  // with the index in `net`
   for (auto effect = effects.rbegin(); effect != effects.rend(); ++effect) {
+    const Key key(effect->kind, effect->key);
     const bool sets = effect->op == Op::remind || effect->op == Op::remind_at;
     if ((sets || effect->op == Op::forget) &&
-        (forgotten_later.contains(effect->key) || forgotten_later.contains("")))
+        (are_all_forgotten_later || forgotten_later.contains(key)))
       continue;
-    if (sets) set_later[effect->key] = net.size();
+    if (sets) set_later[key] = net.size();
     if (effect->op == Op::forget) {
-      forgotten_later.insert(effect->key);
-      if (const auto successor = set_later.find(effect->key); successor != set_later.end()) {
+      are_all_forgotten_later = effect->forgets_all();
+      forgotten_later.insert(key);
+      if (const auto successor = set_later.find(key); successor != set_later.end()) {
         net[successor->second].replaces = true;
         continue;
       }

@@ -20,12 +20,12 @@ constexpr int kMaxCountedAttempts = std::numeric_limits<int>::max() - 1;
 
 }  // namespace
 
-Result<ProjectionPosition> ProjectionPosition::decode(std::string_view schedule) {
+Result<ProjectionPosition> ProjectionPosition::decode(std::string_view body) {
   const auto corrupt = [] {
     return fail(ErrorCode::state_unreadable,
                 "the stored position of the projection is corrupt; reset the projection");
   };
-  const Result<Json> json = Json::parse(schedule);
+  const Result<Json> json = Json::parse(body);
   if (!json || !json->is_object()) return corrupt();
   ProjectionPosition position;
   if (json->find("after") != nullptr) {
@@ -51,7 +51,7 @@ void ProjectionPosition::stop(std::string event_type, const Error& error) {
 }
 
 Effect ProjectionPosition::removal() {
-  return remove_row(work::Position{});
+  return remove_row({RowKind::position});
 }
 
 Effect ProjectionPosition::reminder() const {
@@ -63,7 +63,7 @@ Effect ProjectionPosition::reminder() const {
         .set("attempts", failure->attempts);
   const std::chrono::milliseconds delay =
       failure ? std::min(retry_delay(failure->attempts - 1), kLongestProjectionRetry) : kNeverDue;
-  return add_row(work::Position{json.dump()}, delay);
+  return add_row({RowKind::position}, delay, json.dump());
 }
 
 }  // namespace goakt::storage

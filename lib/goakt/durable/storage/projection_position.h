@@ -15,10 +15,10 @@ namespace goakt::storage {
 
 // Records how far a projection has read the feed. Plain value.
 //
-// The position is stored in a database row like a reminder of the projection's grain (see
-// work::Position), but is never delivered to a handler. The row is read when the grain is loaded,
-// and replaced when the grain saves. It has a due time only if the projection has stopped after a
-// failure. At that time, the grain is woken to try again.
+// The position is the body of a row of the projection's grain (RowKind::position), which is never
+// delivered to a handler. The row is read when the grain is loaded, and replaced when the grain
+// saves. It has a due time only if the projection has stopped after a failure. At that time, the
+// grain is woken to try again.
 struct GOAKT_INTERNAL_API ProjectionPosition {
   // Describes why a projection has stopped and cannot process its next event.
   struct Failure {
@@ -31,7 +31,7 @@ struct GOAKT_INTERNAL_API ProjectionPosition {
   std::optional<Failure> failure = {};
 
   // Error: state_unreadable.
-  static Result<ProjectionPosition> decode(std::string_view schedule);
+  static Result<ProjectionPosition> decode(std::string_view body);
 
   // Returns the position of the first event that has been neither handled nor passed over.
   std::int64_t next() const { return (after ? after->position : 0) + 1; }

@@ -1,7 +1,5 @@
 #include "goakt/durable/storage/projections.h"
 
-#include "goakt/durable/storage/durable_work.h"
-
 #include <algorithm>
 #include <chrono>
 #include <limits>
@@ -13,10 +11,10 @@ namespace {
 Result<std::optional<ProjectionPosition>> read_position(Connection& database,
                                                         const std::string& id) {
   const MessageQuery query{
-      .id = id, .reminder = row_name(work::Position{}), .only_reminders = true, .after_id = id};
+      .id = id, .kind = RowKind::position, .only_reminders = true, .after_id = id};
   GOAKT_TRY(const auto rows, database.list_messages(query));
   if (rows.empty()) return std::nullopt;
-  Result<ProjectionPosition> position = ProjectionPosition::decode(rows.front().message.schedule);
+  Result<ProjectionPosition> position = ProjectionPosition::decode(rows.front().message.body);
   if (position) return *std::move(position);
   ProjectionPosition unreadable;
   unreadable.stop({}, position.error());

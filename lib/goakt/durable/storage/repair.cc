@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <string_view>
 #include <utility>
-#include <variant>
 
 namespace goakt::storage {
 
@@ -17,10 +16,11 @@ namespace {
 // repeatedly.
 constexpr int kRepairAttempts = 8;
 
-// Returns true if the actor has a reminder of that name, or any reminder if the name is empty.
-Result<bool> has_reminder(Connection& database, const std::string& id, const std::string& name) {
+// Returns true if the actor has set a row for itself. Without a kind, any row will do.
+Result<bool> has_own_row(Connection& database, const std::string& id,
+                         std::optional<RowKind> kind = {}, const std::string& name = {}) {
   const MessageQuery query{
-      .id = id, .reminder = name, .only_reminders = true, .after_id = id, .limit = 1};
+      .id = id, .kind = kind, .name = name, .only_reminders = true, .after_id = id, .limit = 1};
   GOAKT_TRY(const auto rows, database.list_messages(query));
   return !rows.empty();
 }
@@ -38,69 +38,58 @@ std::string quoted_work(std::string_view name, const std::string& id) {
 
 Result<std::string> check_retry(const MessageRow& row, const std::string& message_id,
                                 bool is_forced) {
-  using Summary = Result<std::string>;
   // Only a sender that has limited the attempts gets DeliveryFailed.
   const auto body = decode_message_body(row.message.body);
   if (row.is_dead_letter && body && body->max_attempts > 0 && !is_forced)
     return refuse_repair("the sender of " + message_id +
                              " was told of its failure, and may have undone or repeated it",
                          "drop the message; if the sender has done neither, add --force");
-  return std::visit(
-      Overloaded{
-          [&](const work::Message&) -> Summary {
-            return "would deliver the message " + message_id + " now";
-          },
-          [&](const work::Reminder& reminder) -> Summary {
-            return "would deliver the reminder " + quoted_work(reminder.name, row.id) + " now";
-          },
-          [&](const work::Activity& activity) -> Summary {
-            return "would continue the activity " + quoted_work(activity.name, row.id) +
-                   " now, unless it runs or waits for a slot";
-          },
-          // A load erases the state if this row is due. One that has failed was due before.
-          [&](const work::Expiry&) -> Summary {
-            if (row.message.attempts == 0)
-              return refuse_repair(
-                  message_id +
-                      " is the end of a time to live, and a retry would erase the state of " +
-                      row.id,
-                  "to delete the state now, use goaktctl state delete " +
-                      hint_word("grain", row.id));
-            return "would erase the state of " + row.id + ", whose time to live has ended";
-          },
-          [&](const work::Position&) -> Summary {
-            return "would let the projection " + row.id + " continue from its position now";
-          }},
-      work_of(row.message));
+  const RowKey& key = row.message.key;
+  switch (key.kind) {
+    case RowKind::message:
+      break;
+    case RowKind::reminder:
+      return "would deliver the reminder " + quoted_work(key.name, row.id) + " now";
+    case RowKind::activity:
+      return "would continue the activity " + quoted_work(key.name, row.id) +
+             " now, unless it runs or waits for a slot";
+    case RowKind::expiry:
+      // A load erases the state if this row is due. One that has failed was due before.
+      if (row.message.attempts == 0)
+        return refuse_repair(
+            message_id + " is the end of a time to live, and a retry would erase the state of " +
+                row.id,
+            "to delete the state now, use goaktctl state delete " + hint_word("grain", row.id));
+      return "would erase the state of " + row.id + ", whose time to live has ended";
+    case RowKind::position:
+      return "would let the projection " + row.id + " continue from its position now";
+  }
+  return "would deliver the message " + message_id + " now";
 }
 
-Result<std::string> check_removal(const std::string& id, std::string_view name,
+Result<std::string> check_removal(const std::string& id, const RowKey& key,
                                   const std::string& message_id) {
-  using Summary = Result<std::string>;
-  return std::visit(
-      Overloaded{
-          [&](const work::Message&) -> Summary { return "would drop the message " + message_id; },
-          [&](const work::Reminder& reminder) -> Summary {
-            return "would cancel the reminder " + quoted_work(reminder.name, id);
-          },
-          [&](const work::Activity& activity) -> Summary {
-            return "would drop the activity " + quoted_work(activity.name, id) +
-                   ", and the grain would get no outcome";
-          },
-          // The next load would begin the time to live again.
-          [&](const work::Expiry&) -> Summary {
-            return refuse_repair("the expiry of " + id +
-                                     " cannot be removed, because its kind sets the time to live",
-                                 "each change of the state restarts that time; to delete the "
-                                 "state now, use goaktctl state delete " +
-                                     hint_word("grain", id));
-          },
-          // A projection that kept its state would count each event again.
-          [&](const work::Position&) -> Summary {
-            return refuse_repair("the position of a projection cannot be removed alone",
-                                 "use goaktctl projection skip, or goaktctl projection reset");
-          }},
-      decode_work(name));
+  switch (key.kind) {
+    case RowKind::message:
+      break;
+    case RowKind::reminder:
+      return "would cancel the reminder " + quoted_work(key.name, id);
+    case RowKind::activity:
+      return "would drop the activity " + quoted_work(key.name, id) +
+             ", and the grain would get no outcome";
+    case RowKind::expiry:
+      // The next load would begin the time to live again.
+      return refuse_repair(
+          "the expiry of " + id + " cannot be removed, because its kind sets the time to live",
+          "each change of the state restarts that time; to delete the state now, use goaktctl "
+          "state delete " +
+              hint_word("grain", id));
+    case RowKind::position:
+      // A projection that kept its state would count each event again.
+      return refuse_repair("the position of a projection cannot be removed alone",
+                           "use goaktctl projection skip, or goaktctl projection reset");
+  }
+  return "would drop the message " + message_id;
 }
 
 Result<std::optional<MessageRow>> find_message(Connection& database, const std::string& id,
@@ -117,13 +106,13 @@ Repair put_state(const std::string& id, std::int64_t version, Value state) {
     return (row ? row->version : 0) == version;
   };
   // The next load begins the time to live again.
-  return {id, has_version, std::move(state), {remove_row(work::Expiry{})}};
+  return {id, has_version, std::move(state), {remove_row({RowKind::expiry})}};
 }
 
 Repair delete_state(const std::string& id) {
   const auto exists = [id](Connection& database) -> Result<bool> {
     GOAKT_TRY(const auto row, database.get_actor(id));
-    return row ? true : has_reminder(database, id, {});
+    return row ? true : has_own_row(database, id);
   };
   return {id, exists, Value(), {{Effect::Op::forget}}};
 }
@@ -132,18 +121,18 @@ Repair drop_message(const std::string& id, std::int64_t number) {
   const auto is_waiting = [id, number](Connection& database) -> Result<bool> {
     GOAKT_TRY(const auto row, find_message(database, id, number));
     if (!row) return false;
-    GOAKT_CHECK(check_removal(id, row->message.reminder));
+    GOAKT_CHECK(check_removal(id, row->message.key));
     return true;
   };
   return {id, is_waiting, {}, {{Effect::Op::done, {}, number}}};
 }
 
-Repair cancel_reminder(const std::string& id, const std::string& name) {
-  const auto is_waiting = [id, name](Connection& database) -> Result<bool> {
-    GOAKT_CHECK(check_removal(id, name));
-    return name.empty() ? false : has_reminder(database, id, name);
+Repair cancel_row(const std::string& id, const RowKey& key) {
+  const auto is_waiting = [id, key](Connection& database) -> Result<bool> {
+    GOAKT_CHECK(check_removal(id, key));
+    return key.is_sent() ? false : has_own_row(database, id, key.kind, key.name);
   };
-  return {id, is_waiting, {}, {{Effect::Op::forget, name}}};
+  return {id, is_waiting, {}, {remove_row(key)}};
 }
 
 Result<std::optional<std::int64_t>> apply_repair(Connection& database, const Repair& repair) {

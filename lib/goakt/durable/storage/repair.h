@@ -43,8 +43,7 @@ GOAKT_INTERNAL_API Result<std::optional<MessageRow>> find_message(Connection& da
 GOAKT_INTERNAL_API Result<std::string> check_retry(const MessageRow& row,
                                                    const std::string& message_id, bool is_forced);
 // A removal is refused for an expiry and for the position of a projection, which belong to a state.
-// `name` is that of the row.
-GOAKT_INTERNAL_API Result<std::string> check_removal(const std::string& id, std::string_view name,
+GOAKT_INTERNAL_API Result<std::string> check_removal(const std::string& id, const RowKey& key,
                                                      const std::string& message_id = {});
 
 // Replaces the state if it has that version. Version 0 stands for an actor without a state.
@@ -54,8 +53,8 @@ GOAKT_INTERNAL_API Repair delete_state(const std::string& id);
 // Removes a message or a reminder by its number, if it is waiting. The conditions of this repair
 // and the next have the errors of check_removal().
 GOAKT_INTERNAL_API Repair drop_message(const std::string& id, std::int64_t number);
-// Removes a reminder by its name, if it is waiting.
-GOAKT_INTERNAL_API Repair cancel_reminder(const std::string& id, const std::string& name);
+// Removes a reminder or an activity, if it is waiting.
+GOAKT_INTERNAL_API Repair cancel_row(const std::string& id, const RowKey& key);
 
 // Returns the version that was saved, or no value if the condition is false. The actor is not
 // fenced if the condition is false from the beginning. Errors: those of Connection, and

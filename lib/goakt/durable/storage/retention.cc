@@ -15,7 +15,7 @@ std::int64_t passed_by_all(std::span<const MessageRow> positions, const Poll& po
   std::int64_t passed = std::numeric_limits<std::int64_t>::max();
   for (const MessageRow& row : positions) {
     // A projection whose position is corrupt must be reset, and then needs all events.
-    const Result<ProjectionPosition> position = ProjectionPosition::decode(row.message.schedule);
+    const Result<ProjectionPosition> position = ProjectionPosition::decode(row.message.body);
     passed = std::min(passed, position ? position->next() - 1 : 0);
   }
   return passed;

@@ -23,8 +23,9 @@ struct Batch;
 // succeeds. The node thus detects that writes work again even if all of its grains have moved away.
 class WriteCheck {
  public:
-  // All nodes use this row, so interrupted trials leave at most one.
-  static constexpr std::string_view kTrialId = "goakt.trial/write";
+  // All nodes use this row, so interrupted trials leave at most one. No grain can have this id,
+  // and the row never has a state, so no list or count of states includes it.
+  static constexpr std::string_view kTrialId = ".trial/write";
 
   // Takes a kind, or an id that begins with KIND/. Applications may not use that of kTrialId. Its
   // row never has a state, so no list shows it.

@@ -77,7 +77,6 @@ DueMessages::Next DueMessages::deliver(storage::DueMessage& due, Read read) {
 }
 
 DueMessages::Next DueMessages::take() {
-  namespace work = storage::work;
   if (has_unstored_outcome()) return take_outcome();
   if (!grain_.activation->has_message()) return take_event();
   storage::DueMessage due = grain_.activation->take_message();
@@ -92,24 +91,24 @@ DueMessages::Next DueMessages::take() {
   };
   const auto read_activity = [&](storage::MessageBody body) -> Result<Message> {
     // An outcome can be the response of another service, which may add fields at any time.
-    if (!work::Activity::is_unfinished(body.message)) return read_stored(std::move(body));
+    if (!storage::is_unfinished_activity(body.message)) return read_stored(std::move(body));
     return use_activities().on_due(due, std::move(body)).map([] { return Message(); });
   };
-  return std::visit(storage::Overloaded{
-                        [&](const work::Message&) -> Next { return deliver(due, read); },
-                        [&](const work::Reminder&) -> Next { return deliver(due, read_run); },
-                        [&](const work::Activity&) -> Next { return deliver(due, read_activity); },
-                        [&](const work::Expiry&) -> Next {
-                          GrainExpiry::reload(grain_.cell);
-                          return {};
-                        },
-                        [&](const work::Position&) -> Next {
-                          // If the kind is no projection any more, the row fails like an unreadable
-                          // message.
-                          if (!follower_) return deliver(due, read);
-                          return {.changes = follower_->retry(due)};
-                        }},
-                    storage::work_of(due));
+  switch (due.key.kind) {
+    case storage::RowKind::message:
+      break;
+    case storage::RowKind::reminder:
+      return deliver(due, read_run);
+    case storage::RowKind::activity:
+      return deliver(due, read_activity);
+    case storage::RowKind::expiry:
+      GrainExpiry::reload(grain_.cell);
+      return {};
+    case storage::RowKind::position:
+      // If the kind is no projection any more, the row fails like an unreadable message.
+      if (follower_) return {.changes = follower_->retry(due)};
+  }
+  return deliver(due, read);
 }
 
 // Whatever needs more than the handler is left to the path of stored messages.
@@ -157,7 +156,7 @@ void DueMessages::settle_row(const storage::DueMessage& due, const Error* refusa
   if (is_skipped)
     system.options.logger.log(
         LogLevel::warn, "a run of a reminder has used up its attempts, and is skipped", *refusal,
-        {{"actor", GrainId(id).text()}, {"reminder", due.reminder}});
+        {{"actor", GrainId(id).text()}, {"reminder", due.key.name}});
   if (refusal == nullptr || is_skipped) {
     expiry_.settle(due, Op::done);
     changes.effects.push_back({Op::done, {}, due.number});

@@ -205,8 +205,8 @@ void DurableActor::remove_reminder(std::string_view name) {
 void DurableActor::add_activity(std::string_view name, std::string_view kind,
                                 const Message& request) {
   Durability& durability = Durability::of_handler(*this);
-  const storage::work::Activity activity{name};
-  storage::MessageBody body = durability.body_of(storage::row_name(activity), request, 0);
+  const storage::RowKey activity{storage::RowKind::activity, std::string(name)};
+  storage::MessageBody body = durability.body_of(storage::label_of(activity), request, 0);
   body.message = new_activity(kind, std::exchange(body.nonce, {}), std::move(body.message));
   remove_activity(name);
   durability.due().use_activities();
@@ -216,14 +216,15 @@ void DurableActor::add_activity(std::string_view name, std::string_view kind,
 void DurableActor::remove_activity(std::string_view name) {
   Durability& durability = Durability::of_handler(*this);
   check_row_name(name, "an activity");
-  durability.add_effect(storage::remove_row(storage::work::Activity{name}));
+  durability.add_effect(storage::remove_row({storage::RowKind::activity, std::string(name)}));
 }
 
 std::string_view DurableActor::ended_activity() const {
   const DueSource* const source = durability_ ? durability_->due_source() : nullptr;
   const auto* const outcome = std::get_if<UnstoredOutcome>(source);
   const auto* const row = outcome ? &outcome->row : std::get_if<storage::DueMessage>(source);
-  return row != nullptr ? storage::activity_name(row->reminder) : std::string_view();
+  if (row == nullptr || row->key.kind != storage::RowKind::activity) return {};
+  return row->key.name;
 }
 
 void DurableActor::add_deferral(std::string& handle) {

@@ -60,9 +60,14 @@ void Durability::on_failed_start(const Error& error) {
 void DueMessages::record_failed_attempt(const DueSource& source, const Message* handled,
                                         const Error& error, const storage::Transaction& settled) {
   using Kind = storage::Failure::Kind;
-  const auto of_row = [](const storage::DueMessage& row) {
-    return storage::Failure{.kind = row.reminder.empty() ? Kind::message : Kind::reminder,
-                            .name = row.reminder,
+  const bool is_given_up =
+      std::ranges::count(settled.effects, storage::Effect::Op::give_up, &storage::Effect::op) != 0;
+  const auto of_row = [&](const storage::DueMessage& row) {
+    const bool is_activity = row.key.kind == storage::RowKind::activity && !is_given_up;
+    return storage::Failure{.kind = row.key.is_sent() ? Kind::message
+                                    : is_activity     ? Kind::activity
+                                                      : Kind::reminder,
+                            .name = is_activity ? row.key.name : storage::label_of(row.key),
                             .attempt = row.attempts + 1};
   };
   // The position of a projection counts the attempts of its event.
@@ -71,12 +76,7 @@ void DueMessages::record_failed_attempt(const DueSource& source, const Message* 
                      of_row, [&](const UnstoredOutcome& outcome) { return of_row(outcome.row); },
                      [](const FollowedEvent&) { return storage::Failure{.kind = Kind::message}; }},
                  source);
-  if (std::ranges::count(settled.effects, storage::Effect::Op::give_up, &storage::Effect::op) != 0)
-    failure.kind = Kind::dead_letter;
-  if (failure.kind == Kind::reminder && storage::is_row_of<storage::work::Activity>(failure.name)) {
-    failure.kind = Kind::activity;
-    failure.name = std::string(storage::activity_name(failure.name));
-  }
+  if (is_given_up) failure.kind = Kind::dead_letter;
   ContextRef context;
   if (handled != nullptr) {
     failure.message_type = handled->type_name();

@@ -4,7 +4,6 @@
 #include "goakt/actor/span.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/limits.h"
-#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/recurrence.h"
 #include "goakt/durable/storage/stable_id.h"
 
@@ -16,12 +15,13 @@ namespace goakt::internal {
 
 Reminders::Reminders(const storage::Loaded& row, TimePoint now) {
   observe_clock(row.now, now);
-  for (const storage::StoredReminder& stored : row.reminders)
-    add(stored.name, {stored.due, stored.schedule, stored.is_dead_letter});
+  for (const storage::OwnRow& stored : row.own_rows)
+    if (stored.key.kind == storage::RowKind::reminder)
+      add(stored.key.name, {stored.due, stored.schedule, stored.is_dead_letter});
 }
 
 void Reminders::add(const std::string& name, Entry entry) {
-  if (!is_complete_ || !storage::is_row_of<storage::work::Reminder>(name)) return;
+  if (!is_complete_) return;
   entries_.insert_or_assign(name, std::move(entry));
   is_complete_ = !at_limit(Limit::listed_reminders, entries_.size() > storage::kMaxLoadedReminders);
   if (!is_complete_) entries_.clear();
@@ -49,21 +49,22 @@ bool Reminders::skips_failed_run(const storage::DueMessage& run) {
 
 void Reminders::end_run(std::string_view grain, const storage::DueMessage& run,
                         std::vector<storage::Effect>& effects, TimePoint now) {
-  entries_.erase(run.reminder);
+  if (run.key.kind != storage::RowKind::reminder) return;
+  entries_.erase(run.key.name);
   std::optional<storage::Effect> next = next_run(run, effects, now);
   if (!next) return;
   // A recurring reminder that release 2.0 has stored gets its nonce with its next run.
   if (auto body = storage::decode_message_body(run.body); body && body->nonce.empty()) {
     body->nonce =
-        storage::derived_nonce(storage::message_id(grain, run), run.reminder, body->message);
+        storage::derived_nonce(storage::message_id(grain, run), run.key.name, body->message);
     next->body = encode(*body);
   }
   effects.push_back(*std::move(next));
 }
 
 void Reminders::on_failure(const storage::DueMessage& run, storage::Effect::Op how, TimePoint now) {
-  const auto found = entries_.find(run.reminder);
-  if (found == entries_.end()) return;
+  const auto found = entries_.find(run.key.name);
+  if (run.key.kind != storage::RowKind::reminder || found == entries_.end()) return;
   found->second.due = database_time(now) + storage::retry_delay(run.attempts);
   found->second.is_dead_letter = how == storage::Effect::Op::give_up;
 }
@@ -71,6 +72,7 @@ void Reminders::on_failure(const storage::DueMessage& run, storage::Effect::Op h
 void Reminders::apply(std::span<const storage::Effect> effects, const Clock& clock) {
   using Op = storage::Effect::Op;
   for (const storage::Effect& effect : effects) {
+    if (effect.kind != storage::RowKind::reminder) continue;
     if (effect.op == Op::remind || effect.op == Op::remind_at) {
       const WallTime from = effect.op == Op::remind ? database_time(clock.now()) : WallTime();
       add(effect.key,
@@ -87,12 +89,12 @@ void Reminders::apply(std::span<const storage::Effect> effects, const Clock& clo
 std::optional<storage::Effect> Reminders::next_run(const storage::DueMessage& message,
                                                    std::span<const storage::Effect> effects,
                                                    TimePoint now) const {
-  const auto ends_it = [&](const storage::Effect& effect) { return forgets(effect, message); };
+  const auto ends_it = [&](const storage::Effect& effect) { return forgets(effect, message.key); };
   const auto run = storage::Recurrence::decode(message.schedule);
   if (!run || std::ranges::any_of(effects, ends_it)) return std::nullopt;
   const auto next = run->next(database_time(now));
   if (!next) return std::nullopt;
-  return storage::Effect{storage::Effect::Op::remind_at, message.reminder,
+  return storage::Effect{storage::Effect::Op::remind_at, message.key.name,
                          next->planned.time_since_epoch().count(), message.body, next->encode()};
 }
 
@@ -122,8 +124,8 @@ std::vector<ReminderInfo> Reminders::list_after(const storage::DueMessage* run,
                                                 const Clock& clock) const {
   if (run == nullptr && effects.empty()) return list(clock.now());
   Reminders after = *this;
-  if (run != nullptr) {
-    after.entries_.erase(run->reminder);
+  if (run != nullptr && run->key.kind == storage::RowKind::reminder) {
+    after.entries_.erase(run->key.name);
     if (const auto next = next_run(*run, effects, clock.now())) after.apply({&*next, 1}, clock);
   }
   after.apply(effects, clock);

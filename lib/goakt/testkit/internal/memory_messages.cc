@@ -1,12 +1,10 @@
 #include "goakt/testkit/internal/memory_messages.h"
 
 #include "goakt/base/checked_time.h"
-#include "goakt/durable/storage/durable_work.h"
 
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
-#include <limits>
 #include <tuple>
 
 namespace goakt::storage {
@@ -41,18 +39,17 @@ class MemoryMessages::Polling final : public DueWakeUps {
 
 MemoryMessages::Place MemoryMessages::place_of(const MessageRow& row) {
   const DueMessage& message = row.message;
-  const Queue queue = row.is_dead_letter         ? Queue::dead_letters
-                      : message.attempts > 0     ? Queue::retries
-                      : message.reminder.empty() ? Queue::sent
-                                                 : Queue::reminders;
+  const Queue queue = row.is_dead_letter      ? Queue::dead_letters
+                      : message.attempts > 0  ? Queue::retries
+                      : message.key.is_sent() ? Queue::sent
+                                              : Queue::reminders;
   // A sent message is due even if the clock has stepped back, so that no later one overtakes it.
   return {row.id, queue, queue == Queue::sent ? WallTime::min() : row.due, message.number};
 }
 
 void MemoryMessages::add(MessageRow row) {
   queues_.insert(place_of(row));
-  if (!row.message.reminder.empty())
-    reminders_.emplace(row.id, row.message.reminder, row.message.number);
+  if (!row.message.key.is_sent()) reminders_.emplace(row.id, row.message.key, row.message.number);
   changed_.insert(row.id);
   Rows::key_type key{row.id, row.message.number};
   rows_.emplace(std::move(key), std::move(row));
@@ -62,7 +59,7 @@ std::optional<MessageRow> MemoryMessages::extract(const std::string& id, std::in
   auto node = rows_.extract(Rows::key_type{id, number});
   if (node.empty()) return std::nullopt;
   queues_.erase(place_of(node.mapped()));
-  reminders_.erase(std::tuple(id, node.mapped().message.reminder, number));
+  reminders_.erase(std::tuple(id, node.mapped().message.key, number));
   changed_.insert(id);
   return std::move(node.mapped());
 }
@@ -76,26 +73,27 @@ void MemoryMessages::remind(const std::string& id, const Effect& effect, bool re
                             WallTime now) {
   const WallTime due = time_after(effect.op == Effect::Op::remind ? now : WallTime(),
                                   std::chrono::milliseconds(effect.number));
-  const auto kept = replaces ? postponable(id, effect.key, due, now) : std::nullopt;
+  const auto kept = replaces ? postponable(id, effect.row_key(), due, now) : std::nullopt;
   if (replaces) forget(id, effect);
-  add({id, {kept ? *kept : ++last_number_, effect.key, effect.body, effect.schedule}, due});
+  add({id, {kept ? *kept : ++last_number_, effect.row_key(), effect.body, effect.schedule}, due});
+  if (effect.kind == RowKind::expiry) expiries_.insert_or_assign(id, effect.expiry);
   if (due <= now) wake_now(id, {now, true});
 }
 
-std::optional<std::int64_t> MemoryMessages::postponable(const std::string& id,
-                                                        const std::string& name, WallTime due,
-                                                        WallTime now) const {
-  const auto it = reminders_.lower_bound({id, name, 0});
-  if (it == reminders_.end() || std::get<0>(*it) != id || std::get<1>(*it) != name) return {};
+std::optional<std::int64_t> MemoryMessages::postponable(const std::string& id, const RowKey& key,
+                                                        WallTime due, WallTime now) const {
+  const auto it = reminders_.lower_bound({id, key, 0});
+  if (it == reminders_.end() || std::get<0>(*it) != id || std::get<1>(*it) != key) return {};
   const MessageRow& row = rows_.at({id, std::get<2>(*it)});
   if (row.message.attempts > 0 || row.due <= now || row.due > due) return {};
   return row.message.number;
 }
 
 void MemoryMessages::forget(const std::string& id, const Effect& effect) {
-  for (auto it = reminders_.lower_bound({id, effect.key, 0});
+  const RowKey key = effect.forgets_all() ? RowKey() : effect.row_key();
+  for (auto it = reminders_.lower_bound({id, key, 0});
        it != reminders_.end() && std::get<0>(*it) == id &&
-       (effect.key.empty() || std::get<1>(*it) == effect.key);)
+       (effect.forgets_all() || std::get<1>(*it) == key);)
     extract(id, std::get<2>(*it++));
 }
 
@@ -188,19 +186,22 @@ std::vector<DueMessage> MemoryMessages::fetch(const Verify& verify, WallTime now
   return due;
 }
 
-std::vector<StoredReminder> MemoryMessages::reminders_of(const std::string& id) const {
-  std::vector<StoredReminder> reminders;
-  const auto read = [&](const std::string& after, std::size_t most) {
-    for (auto it = reminders_.upper_bound({id, after, std::numeric_limits<std::int64_t>::max()});
-         most != 0 && it != reminders_.end() && std::get<0>(*it) == id; --most, ++it) {
-      const MessageRow& row = rows_.at({id, std::get<2>(*it)});
-      reminders.push_back(
-          {row.message.reminder, row.due, row.message.schedule, row.is_dead_letter});
-    }
-  };
-  read({}, kMaxLoadedNames);
-  if (const auto after = rest_of_load(reminders)) read(*after, kMaxLoadedReminders + 1);
-  return reminders;
+std::vector<OwnRow> MemoryMessages::own_rows_of(const std::string& id) const {
+  std::vector<OwnRow> own;
+  std::size_t reminders = kMaxLoadedReminders + 1;
+  std::size_t others = kMaxLoadedOthers;
+  for (auto it = reminders_.lower_bound({id, RowKey(), 0});
+       it != reminders_.end() && std::get<0>(*it) == id; ++it) {
+    const MessageRow& row = rows_.at({id, std::get<2>(*it)});
+    const RowKind kind = row.message.key.kind;
+    std::size_t& room = kind == RowKind::reminder ? reminders : others;
+    if (room == 0) continue;
+    --room;
+    own.push_back({row.message.key, row.due, row.message.schedule, row.is_dead_letter});
+    if (kind == RowKind::expiry) own.back().expiry = expiries_.at(id);
+    if (kind == RowKind::position) own.back().body = row.message.body;
+  }
+  return own;
 }
 
 std::vector<WaitingMessage> MemoryMessages::waiting_for(const std::string& id) const {
@@ -209,24 +210,17 @@ std::vector<WaitingMessage> MemoryMessages::waiting_for(const std::string& id) c
        it != rows_.end() && it->second.id == id && waiting.size() < WaitingMessage::kMaxLoaded;
        ++it)
     if (const MessageRow& row = it->second; !row.is_dead_letter)
-      waiting.push_back(
-          {row.message.number, row.message.reminder, row.due, row.message.attempts > 0});
+      waiting.push_back({row.message.number, row.message.key, row.due, row.message.attempts > 0});
   return waiting;
 }
 
 std::vector<MessageRow> MemoryMessages::list(const MessageQuery& query) const {
   if (query.only_positions)
-    return list(
-        {.reminder = row_name(work::Position{}), .only_reminders = true, .limit = rows_.size()});
-  const auto name_key = [](const MessageRow& row) {
-    return std::tie(row.id, row.message.reminder);
-  };
+    return list({.kind = RowKind::position, .only_reminders = true, .limit = rows_.size()});
+  const auto name_key = [](const MessageRow& row) { return std::tie(row.id, row.message.key); };
   const auto has_selected_name = [&](const MessageRow& row) {
-    const std::string& name = row.message.reminder;
-    if (!query.only_reminders) return name.empty() || !query.only_sent;
-    return !name.empty() && name.starts_with(query.reminder_prefix) &&
-           (query.reminder.empty() || name == query.reminder) &&
-           name_key(row) > std::tie(query.after_id, query.after_reminder);
+    return query.selects(row.message.key) &&
+           (!query.only_reminders || name_key(row) > std::tie(query.after_id, query.after_key));
   };
   std::vector<MessageRow> rows;
   for (auto it = rows_.upper_bound({query.after_id, query.only_reminders ? 0 : query.after_number});

@@ -37,7 +37,7 @@ class MemoryMessages {
   std::vector<DueActor> poll(const Poll& poll, WallTime now);
   Outlook outlook_of(const std::string& id, WallTime now) const;
   std::vector<DueMessage> fetch(const Verify& verify, WallTime now) const;
-  std::vector<StoredReminder> reminders_of(const std::string& id) const;
+  std::vector<OwnRow> own_rows_of(const std::string& id) const;
   std::vector<WaitingMessage> waiting_for(const std::string& id) const;
   std::vector<MessageRow> list(const MessageQuery& query) const;
   // Returns the members that concern messages.
@@ -73,13 +73,14 @@ class MemoryMessages {
   std::optional<WallTime> first_from(const Place& place) const;
   void wake_now(const std::string& id, StoredWakeUp wake_up);
   // Returns the number of the reminder if it can be postponed to `due`; see NetEffect.
-  std::optional<std::int64_t> postponable(const std::string& id, const std::string& name,
-                                          WallTime due, WallTime now) const;
+  std::optional<std::int64_t> postponable(const std::string& id, const RowKey& key, WallTime due,
+                                          WallTime now) const;
   void store(const std::string& id, const std::optional<StoredWakeUp>& wake_up);
 
   Rows rows_;
   std::set<Place> queues_;
-  std::set<std::tuple<std::string, std::string, std::int64_t>> reminders_;  // id, name and number
+  std::set<std::tuple<std::string, RowKey, std::int64_t>> reminders_;  // id, key and number
+  std::map<std::string, StoredExpiry> expiries_;  // by id: the content of its last expiry
   std::int64_t last_number_ = 0;
 
   std::map<std::string, StoredWakeUp> wake_ups_;

@@ -29,8 +29,7 @@ std::map<std::string_view, std::size_t> receivers_of_prefetches(
 std::optional<LoneMessage> lone_message_in(std::vector<DueMessage> fetched) {
   if (fetched.size() != 1) return {};
   DueMessage& due = fetched.back();
-  if (!due.reminder.empty() || due.attempts > 0 || due.body.size() > LoneMessage::kMaxSize)
-    return {};
+  if (!due.key.is_sent() || due.attempts > 0 || due.body.size() > LoneMessage::kMaxSize) return {};
   return LoneMessage{due.number, std::move(due.body)};
 }
 

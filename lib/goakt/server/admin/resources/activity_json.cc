@@ -8,7 +8,7 @@
 namespace goakt::admin {
 
 void describe_activity(const storage::Value& content, server::Role role, Json& message) {
-  if (!storage::work::Activity::is_unfinished(content)) return;
+  if (!storage::is_unfinished_activity(content)) return;
   StoredActivity stored;
   if (!stored.ParseFromString(content.bytes)) return;
   Json& activity = message["activity"];
@@ -22,7 +22,7 @@ bool has_failed(const storage::MessageRow& row) {
   if (row.message.attempts > 0) return true;
   const auto body = storage::decode_message_body(row.message.body);
   StoredActivity stored;
-  return body && storage::work::Activity::is_unfinished(body->message) &&
+  return body && storage::is_unfinished_activity(body->message) &&
          stored.ParseFromString(body->message.bytes) && stored.failures() > 0;
 }
 

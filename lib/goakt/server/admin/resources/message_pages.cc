@@ -20,22 +20,21 @@ constexpr std::size_t kRowsBeforeFilter = 1'000;
 
 MessagePlace place_of_message(const storage::MessageRow& row) {
   const storage::DueMessage& message = row.message;
-  return {row.id, message.reminder, message.reminder.empty() ? message.number : 0};
+  return {row.id, message.key, message.key.is_sent() ? message.number : 0};
 }
 
 // Returns queries whose results together contain the first `limit` rows of the list after a place.
 // Those that may have to examine many other rows come last, because a full page limits them.
 std::vector<storage::MessageQuery> message_queries(const MessageFilter& filter,
                                                    const MessagePlace& after, std::size_t limit) {
-  const storage::MessageQuery common{.id = filter.to,
-                                     .only_failed = filter.only_failed,
-                                     .only_dead_letters = filter.only_dead_letters,
-                                     .after_id = after.actor,
-                                     .after_number = after.reminder.empty()
-                                                         ? after.number
-                                                         : std::numeric_limits<std::int64_t>::max(),
-                                     .after_reminder = after.reminder,
-                                     .limit = limit};
+  const storage::MessageQuery common{
+      .id = filter.to,
+      .only_failed = filter.only_failed,
+      .only_dead_letters = filter.only_dead_letters,
+      .after_id = after.actor,
+      .after_number = after.key.is_sent() ? after.number : std::numeric_limits<std::int64_t>::max(),
+      .after_key = after.key,
+      .limit = limit};
   storage::MessageQuery sent = common;
   sent.only_sent = true;
   storage::MessageQuery reminders = common;
@@ -43,7 +42,7 @@ std::vector<storage::MessageQuery> message_queries(const MessageFilter& filter,
   if (filter.only_reminders) reminders.limit = std::max(limit, kRowsBeforeFilter);
   // The failed attempts of an activity are part of its message, which the database cannot read.
   storage::MessageQuery activities = reminders;
-  activities.reminder_prefix = storage::row_name(storage::work::Activity{});
+  activities.kind = storage::RowKind::activity;
   activities.only_failed = false;
   if (filter.only_failed) activities.limit = std::max(limit, kRowsBeforeFilter);
 
@@ -55,9 +54,9 @@ std::vector<storage::MessageQuery> message_queries(const MessageFilter& filter,
 
 bool passes_filter(const storage::MessageRow& row, const MessageFilter& filter) {
   // The list of reminders also shows when a state expires.
-  const std::string& name = row.message.reminder;
-  if (filter.only_reminders && !storage::is_row_of<storage::work::Reminder>(name) &&
-      !storage::is_row_of<storage::work::Expiry>(name))
+  const storage::RowKind kind = row.message.key.kind;
+  if (filter.only_reminders && kind != storage::RowKind::reminder &&
+      kind != storage::RowKind::expiry)
     return false;
   return !filter.only_failed || has_failed(row);
 }
@@ -71,9 +70,10 @@ std::optional<MessageId> MessageId::parse(std::string_view text) {
   return MessageId{std::string(text.substr(0, slash)), *number};
 }
 
-// ACTOR/NUMBER, or ACTOR/xNAME with the name in hexadecimal digits.
+// ACTOR/NUMBER, or ACTOR/xLABEL with the label in hexadecimal digits.
 std::string MessagePlace::text() const {
-  return actor + "/" + (reminder.empty() ? std::to_string(number) : "x" + hex_encode(reminder));
+  return actor + "/" +
+         (key.is_sent() ? std::to_string(number) : "x" + hex_encode(storage::label_of(key)));
 }
 
 std::optional<MessagePlace> MessagePlace::parse(std::string_view text) {
@@ -83,7 +83,7 @@ std::optional<MessagePlace> MessagePlace::parse(std::string_view text) {
   if (slash == std::string_view::npos) return std::nullopt;
   const auto name = hex_decode(text.substr(slash + 2));
   if (!name) return std::nullopt;
-  return MessagePlace{std::string(text.substr(0, slash)), *name};
+  return MessagePlace{std::string(text.substr(0, slash)), storage::key_of_label(*name)};
 }
 
 Result<MessagePage> read_message_page(storage::Connection& database, const MessageFilter& filter,
@@ -103,7 +103,7 @@ Result<MessagePage> read_message_page(storage::Connection& database, const Messa
       if (!page.last || end < *page.last) page.last = end;
     }
     for (storage::MessageRow& row : rows) {
-      if (!query.passes(row.message.reminder, row.message.attempts, row.is_dead_letter)) continue;
+      if (!query.passes(row.message.key, row.message.attempts, row.is_dead_letter)) continue;
       const MessagePlace place = place_of_message(row);
       merged.insert_or_assign(place, std::move(row));
     }

@@ -30,9 +30,9 @@ struct MessageId {
 // Messages are ordered by sequence number, but reminders by name. A reminder gets a new sequence
 // number whenever it recurs, so ordering by that number could put it on two pages.
 struct MessagePlace {
-  std::string actor = {};     // empty before the first row
-  std::string reminder = {};  // empty for a sent message
-  std::int64_t number = 0;    // 0 for a reminder
+  std::string actor = {};  // empty before the first row
+  storage::RowKey key = {};
+  std::int64_t number = 0;  // of a sent message, and otherwise 0
 
   // The inverse of text(). An empty text is the place before the first row.
   static std::optional<MessagePlace> parse(std::string_view text);

@@ -1,5 +1,6 @@
 #include "goakt/server/admin/resources/stored_json.h"
 
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/recurrence.h"
 #include "goakt/node/operations/local_node.h"
@@ -42,7 +43,7 @@ Json stored_message_json(const storage::MessageRow& row, Role role,
   json.set("kind", "StoredMessage").set("id", row.id + "/" + std::to_string(row.message.number));
   json.set("to", row.id).set("attempts", row.message.attempts);
   if (!row.is_dead_letter) json.set("due", time_text(row.due));
-  if (!row.message.reminder.empty()) json.set("reminder", row.message.reminder);
+  if (!row.message.key.is_sent()) json.set("reminder", storage::label_of(row.message.key));
   if (const auto rule = storage::Recurrence::decode(row.message.schedule))
     json.set("schedule", rule->text());
   if (!row.error.empty()) json.set("error", visible_error(row.error, role));

@@ -86,16 +86,11 @@ std::string failure_summary(const Json& failure) {
 }
 
 std::string waiting_subject(const Json& waiting) {
-  namespace work = storage::work;
-  const std::string name = waiting.text("reminder");
-  return std::visit(
-      storage::Overloaded{
-          [&](const work::Message&) { return "message " + waiting.text("messageType"); },
-          [](const work::Reminder& reminder) { return "reminder " + std::string(reminder.name); },
-          [](const work::Activity& activity) { return "activity " + std::string(activity.name); },
-          [](const work::Expiry&) { return std::string("expiry of the state"); },
-          [](const work::Position&) { return std::string("position of the projection"); }},
-      storage::decode_work(name));
+  const storage::RowKey key = storage::key_of_label(waiting.text("reminder"));
+  if (key.is_sent()) return "message " + waiting.text("messageType");
+  if (key.kind == storage::RowKind::expiry) return "expiry of the state";
+  if (key.kind == storage::RowKind::position) return "position of the projection";
+  return (key.kind == storage::RowKind::activity ? "activity " : "reminder ") + key.name;
 }
 
 std::string waiting_summary(const Json& waiting, bool is_dead_letter) {

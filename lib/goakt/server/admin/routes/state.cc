@@ -1,5 +1,6 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/base/formats/percent_encoding.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/repair.h"
 #include "goakt/durable/storage/retention.h"
 #include "goakt/durable/storage/storage_client.h"
@@ -395,7 +396,7 @@ Prepared drop_stored_message(const Request& request, const StateStore& store) {
   const std::string id(request.param("id"));
   const auto row = find_waiting(store, id);
   if (!row) return problem(row.error());
-  const auto summary = storage::check_removal(row->id, row->message.reminder, id);
+  const auto summary = storage::check_removal(row->id, row->message.key, id);
   if (!summary) return problem(summary.error());
   return plan_removal(store, storage::drop_message(row->id, row->message.number), no_message(id),
                       {"state.drop", id, *summary, {}});
@@ -405,10 +406,11 @@ Prepared cancel_stored_reminder(const Request& request, const StateStore& store)
   const std::string id = stored_id(store.node, request.param("id"));
   const std::string name(request.param("reminder"));
   const std::string what = "reminder \"" + name + "\" of " + id;
-  const auto summary = storage::check_removal(id, name);
+  const storage::RowKey key = storage::key_of_label(name);
+  const auto summary = storage::check_removal(id, key);
   if (!summary) return problem(summary.error());
   return plan_removal(
-      store, storage::cancel_reminder(id, name),
+      store, storage::cancel_row(id, key),
       ProblemDetails(Problem::not_found, "there is no " + what).with_hint("goaktctl reminder list"),
       {"reminder.cancel", id, *summary, {}});
 }

@@ -1,4 +1,3 @@
-#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/net_effects.h"
 #include "goakt/durable/storage/postgres/internal/connection.h"
 #include "goakt/durable/storage/wake_ups/prefetch.h"
@@ -15,6 +14,27 @@ tl::unexpected<Refusal> refusal_named(std::string_view name) {
                         : name == "locked"   ? Refusal::locked
                         : name == "deferred" ? Refusal::deferred
                                              : Refusal::fenced);
+}
+
+// Returns a value of the SQL type of that name; see save.sql.
+Parameter new_reminder(const Effect& effect, bool replaces) {
+  Record record;
+  record.add(message_kind(effect.kind)).add(text(effect.key));
+  record.add_bytes(Type::bytea, effect.body).add(text(effect.schedule));
+  if (effect.op == Effect::Op::remind)
+    record.add(bigint(effect.number)).add_null(Type::bigint);
+  else
+    record.add_null(Type::bigint).add(bigint(effect.number));
+  record.add(boolean(replaces));
+  if (effect.kind == RowKind::expiry)
+    record.add(bigint(effect.expiry.time_to_live.count()));
+  else
+    record.add_null(Type::bigint);
+  if (const auto& delay = effect.expiry.delay)
+    record.add(timestamptz(delay->end)).add(timestamptz(delay->limit));
+  else
+    record.add_null(Type::timestamptz).add_null(Type::timestamptz);
+  return record.finish();
 }
 
 // Groups the effects of a save (such as messages, events and reminders) into one array per type of
@@ -36,13 +56,14 @@ class EffectFields {
         return handled_.add(
             record.add(number).add(key).add(boolean(effect.op == Op::give_up)).finish());
       case Op::forget:
-        return cancelled_.add(key);
+        if (effect.forgets_all())
+          record.add_null(Type::inferred);
+        else
+          record.add(message_kind(effect.kind));
+        return cancelled_.add(record.add(key).finish());
       case Op::remind:
-        with_body().add(text(effect.schedule)).add(number).add_null(Type::bigint);
-        return reminders_.add(record.add(boolean(replaces)).finish());
       case Op::remind_at:
-        with_body().add(text(effect.schedule)).add_null(Type::bigint).add(number);
-        return reminders_.add(record.add(boolean(replaces)).finish());
+        return reminders_.add(new_reminder(effect, replaces));
       case Op::send:
         return sends_.add(with_body().add(number).finish());
       case Op::event:
@@ -57,7 +78,7 @@ class EffectFields {
   void append_to(Record& save) && {
     for (Array* array : {&handled_, &cancelled_, &reminders_, &sends_, &events_, &replies_}) {
       if (array->empty())
-        save.add_null(array == &cancelled_ ? Type::text_array : Type::inferred);
+        save.add_null(Type::inferred);
       else
         save.add(std::move(*array).finish());
     }
@@ -69,7 +90,7 @@ class EffectFields {
 
  private:
   Array handled_{Type::inferred};
-  Array cancelled_{Type::text};
+  Array cancelled_{Type::inferred};
   Array reminders_{Type::inferred};
   Array sends_{Type::inferred};
   Array events_{Type::inferred};
@@ -102,6 +123,7 @@ Parameter actor_save(const Save& save) {
 // Reads a row of the type `loaded_part`; see load.sql.
 void add_loaded_part(const Table& rows, int i, std::size_t max_keys, Loaded& actor) {
   constexpr int kName = 1, kData = 2, kNumber = 3, kCreated = 4, kSchedule = 5, kDue = 6, kFlag = 7;
+  constexpr int kKind = 8, kEndedAt = 9, kWaitsUntil = 10;
   const std::string_view part = rows.bytes(i, 0);
   std::string name = rows.text(i, kName);
   const bool flag = rows.number(i, kFlag) != 0;
@@ -113,10 +135,16 @@ void add_loaded_part(const Table& rows, int i, std::size_t max_keys, Loaded& act
     actor.is_deferred = false;
   } else if (part == "lone") {
     actor.lone_message = LoneMessage{rows.number(i, kNumber), std::string(rows.bytes(i, kData))};
-  } else if (part == "reminder") {
-    actor.reminders.push_back({std::move(name), rows.time(i, kDue), rows.text(i, kSchedule), flag});
+  } else if (part == "own") {
+    StoredExpiry expiry{std::chrono::milliseconds(rows.number(i, kNumber))};
+    if (!rows.is_null(i, kWaitsUntil))
+      expiry.delay = StoredExpiry::Delay{rows.time(i, kEndedAt), rows.time(i, kWaitsUntil)};
+    actor.own_rows.push_back({RowKey{rows.kind(i, kKind), std::move(name)}, rows.time(i, kDue),
+                              rows.text(i, kSchedule), flag, expiry,
+                              std::string(rows.bytes(i, kData))});
   } else if (part == "waiting") {
-    actor.waiting.push_back({rows.number(i, kNumber), std::move(name), rows.time(i, kDue), flag});
+    actor.waiting.push_back({rows.number(i, kNumber), RowKey{rows.kind(i, kKind), std::move(name)},
+                             rows.time(i, kDue), flag});
   } else if (actor.keys.size() < max_keys) {
     actor.keys.push_back(std::move(name));
   } else {
@@ -156,8 +184,6 @@ class ServerConnection::Exchange {
       if (!results[i]) return after_failure(std::move(results[i]).error());
       GOAKT_CHECK((this->*readers_[i])(*results[i]));
     }
-    if (Status read = read_rest_of_loads(deadline); !read)
-      return after_failure(std::move(read).error());
     return std::move(responses_);
   }
 
@@ -182,22 +208,6 @@ class ServerConnection::Exchange {
     if (!responses_.loaded.empty() && !is_rejection(error))
       return fail(ErrorCode::state_outcome_unknown, error.message());
     return unexpected(std::move(error));
-  }
-
-  // Only a grain with more than kMaxLoadedActivities needs this further round trip.
-  Status read_rest_of_loads(TimePoint deadline) {
-    for (std::size_t i = 0; i < responses_.loaded.size(); ++i) {
-      Loaded& actor = responses_.loaded[i];
-      const std::optional<std::string> after = rest_of_load(actor.reminders);
-      if (!after) continue;
-      Statement read = connection_.store_->named_read("load.names_after");
-      read.parameters = {text(requests_.loads[i]), text(*after),
-                         row_limit(kMaxLoadedReminders + 1)};
-      GOAKT_TRY(const Table rows, std::move(connection_.execute_all(deadline, std::move(read))[0]));
-      for (int row = 0; row < rows.rows(); ++row) add_loaded_part(rows, row, 0, actor);
-      actor.is_deferred = false;
-    }
-    return {};
   }
 
   Parameter loaded_ids() const {
@@ -243,10 +253,10 @@ class ServerConnection::Exchange {
   }
 
   Statement reading() const {
-    return statement(Access::read, "SELECT * FROM {schema}.read_actors($1, $2, $3, $4, $5, $6)",
+    return statement(Access::read, "SELECT * FROM {schema}.read_actors($1, $2, $3, $4, $5, $6, $7)",
                      loaded_ids(), row_limit(connection_.options_.max_loaded_keys + 1),
-                     row_limit(kMaxLoadedNames), row_limit(WaitingMessage::kMaxLoaded),
-                     row_limit(kMaxResponseBytes));
+                     row_limit(kMaxLoadedReminders + 1), row_limit(kMaxLoadedOthers),
+                     row_limit(WaitingMessage::kMaxLoaded), row_limit(kMaxResponseBytes));
   }
 
   Status take_loaded(const Table& rows) {
@@ -256,9 +266,6 @@ class ServerConnection::Exchange {
       add_loaded_part(rows, i, connection_.options_.max_loaded_keys,
                       responses_.loaded.at(begun - 1));
     }
-    // An incomplete load stays deferred if any statement fails before read_rest_of_loads() ends.
-    for (Loaded& actor : responses_.loaded)
-      if (rest_of_load(actor.reminders)) actor.is_deferred = true;
     return {};
   }
 
@@ -276,7 +283,7 @@ class ServerConnection::Exchange {
   }
 
   Status take_verified(const Table& rows) {
-    constexpr int kVerdict = 5, kTime = 6;
+    constexpr int kVerdict = 6, kTime = 7;
     std::vector<DueMessage> due;
     for (int i = 0; i < rows.rows(); ++i) {
       if (!rows.is_null(i, 0))

@@ -1,4 +1,3 @@
-#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/postgres/internal/connection.h"
 
 #include <chrono>
@@ -28,19 +27,16 @@ Replication replication_of(const Table& rows) {
 }  // namespace
 
 Result<StoreStatus> ServerConnection::status() {
-  GOAKT_TRY(const Table row,
-            execute_read(store_->named_read("upkeep.store_status").sql.c_str(),
-                         text(row_name(work::Activity{})), text(row_name(work::Expiry{})),
-                         text(row_name(work::Position{}))));
+  GOAKT_TRY(const Table row, execute_read("SELECT * FROM {schema}.store_status($1)"));
   GOAKT_CHECK(check_rows(row, 1));
   return StoreStatus{.store = store_->id(),
                      .version = "PostgreSQL " + row.text(0, 0),
                      .actors = row.number(0, 1),
                      .empty_rows = row.number(0, 2),
                      .messages = row.number(0, 3),
-                     .reminders = row.number(0, 8),
-                     .activities = row.number(0, 9),
-                     .expiries = row.number(0, 10),
+                     .reminders = row.number(0, 4),
+                     .activities = row.number(0, 8),
+                     .expiries = row.number(0, 9),
                      .last_event = row.number(0, 5),
                      .keys = row.number(0, 6),
                      .is_estimate = row.number(0, 7) != 0};

@@ -57,28 +57,30 @@ Result<Backlog> ServerConnection::backlog() {
 
 Result<std::vector<MessageRow>> ServerConnection::list_messages(const MessageQuery& query) {
   Record wanted;
-  wanted.add(text(query.id)).add(text(query.reminder)).add(text(query.reminder_prefix));
+  wanted.add(text(query.id));
+  if (query.kind)
+    wanted.add(message_kind(*query.kind));
+  else
+    wanted.add_null(Type::inferred);
+  wanted.add(text(query.name));
   for (const bool filter :
        {query.only_failed, query.only_sent, query.only_reminders, query.only_dead_letters})
     wanted.add(boolean(filter));
-  wanted.add(text(query.after_id)).add(bigint(query.after_number)).add(text(query.after_reminder));
+  wanted.add(text(query.after_id)).add(bigint(query.after_number));
+  wanted.add(message_kind(query.after_key.kind)).add(text(query.after_key.name));
   wanted.add(row_limit(query.limit));
   const auto read = [&] {
     if (query.only_positions)
       return execute_read("SELECT * FROM {schema}.projection_positions($1)");
-    // The check of a plugin uses this on a store that has yet to be migrated.
-    if (query.last_id.empty())
-      return execute_read("SELECT * FROM {schema}.list_messages($1, $2, $3, $4)", wanted.finish(),
-                          bigint(MessageQuery::kMaxExamined), row_limit(kMaxResponseBytes));
-    return execute_read("SELECT * FROM {schema}.list_messages_up_to($1, $2, $3, $4, $5)",
-                        wanted.finish(), text(query.last_id), bigint(MessageQuery::kMaxExamined),
+    return execute_read("SELECT * FROM {schema}.list_messages($1, $2, $3, $4, $5)", wanted.finish(),
+                        text(query.last_id), bigint(MessageQuery::kMaxExamined),
                         row_limit(kMaxResponseBytes));
   };
   GOAKT_TRY(const Table rows, read());
   std::vector<MessageRow> messages;
   for (int i = 0; i < rows.rows(); ++i)
-    messages.push_back({rows.text(i, 5), message_of(rows, i), rows.time(i, 6), rows.text(i, 7),
-                        rows.number(i, 8) != 0, !query.only_positions && rows.number(i, 9) != 0});
+    messages.push_back({rows.text(i, 6), message_of(rows, i), rows.time(i, 7), rows.text(i, 8),
+                        rows.number(i, 9) != 0, !query.only_positions && rows.number(i, 10) != 0});
   return messages;
 }
 
@@ -93,8 +95,8 @@ Result<bool> ServerConnection::retry_message(const MessageRow& listed) {
 }
 
 DueMessage ServerConnection::message_of(const Table& rows, int i) {
-  return {rows.number(i, 0), rows.text(i, 1), std::string(rows.bytes(i, 2)), rows.text(i, 3),
-          static_cast<int>(rows.number(i, 4))};
+  return {rows.number(i, 0), RowKey{rows.kind(i, 1), rows.text(i, 2)},
+          std::string(rows.bytes(i, 3)), rows.text(i, 4), static_cast<int>(rows.number(i, 5))};
 }
 
 }  // namespace goakt::storage::postgres

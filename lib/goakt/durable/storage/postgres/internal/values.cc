@@ -18,6 +18,10 @@ namespace {
 constexpr char kLowEscape = 1;
 constexpr char kHighEscape = 127;
 constexpr std::size_t kArrayHeaderSize = 20;
+constexpr WallTime kPostgresEpoch = std::chrono::sys_days(std::chrono::year(2000) / 1 / 1);
+// The labels of the type `message_kind`, by RowKind.
+constexpr std::string_view kKindLabels[] = {"message", "expiry", "position", "activity",
+                                            "reminder"};
 
 Type array_of(Type element) {
   if (element == Type::inferred) return element;
@@ -37,6 +41,15 @@ Parameter bigint(std::int64_t value) {
   Parameter parameter{Type::bigint, {}};
   append_big_endian(parameter.bytes, value);
   return parameter;
+}
+
+Parameter timestamptz(WallTime time) {
+  const auto since = std::chrono::floor<std::chrono::microseconds>(time - kPostgresEpoch);
+  return {Type::timestamptz, bigint(since.count()).bytes};
+}
+
+Parameter message_kind(RowKind kind) {
+  return {Type::inferred, std::string(kKindLabels[static_cast<std::size_t>(kind)])};
 }
 
 Parameter row_limit(std::size_t limit) {
@@ -164,8 +177,13 @@ Uuid Table::uuid(int row, int column) const {
 }
 
 WallTime Table::time(int row, int column) const {
-  constexpr WallTime kEpoch = std::chrono::sys_days(std::chrono::year(2000) / 1 / 1);
-  return time_after(kEpoch, std::chrono::microseconds(number(row, column)));
+  return time_after(kPostgresEpoch, std::chrono::microseconds(number(row, column)));
+}
+
+RowKind Table::kind(int row, int column) const {
+  const auto* const label = std::ranges::find(kKindLabels, bytes(row, column));
+  return label == std::end(kKindLabels) ? RowKind::message
+                                        : static_cast<RowKind>(label - kKindLabels);
 }
 
 }  // namespace goakt::storage::postgres

@@ -2,6 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/uuid.h"
+#include "goakt/durable/storage/engine.h"
 
 #include <cstdint>
 #include <memory>
@@ -24,6 +25,7 @@ enum class Type : unsigned {
   bytea = 17,
   bigint = 20,
   text = 25,
+  timestamptz = 1184,
   uuid = 2950,
   bytea_array = 1001,
   text_array = 1009,
@@ -42,6 +44,9 @@ Parameter row_limit(std::size_t limit);
 Parameter bytea(std::string bytes);
 Parameter text(std::string_view value);
 Parameter uuid(Uuid value);
+Parameter timestamptz(WallTime time);
+// For a field of a Record.
+Parameter message_kind(RowKind kind);
 // Rounds up.
 Parameter in_milliseconds(Duration duration);
 
@@ -97,6 +102,7 @@ class Table {
   std::string text(int row, int column) const;
   Uuid uuid(int row, int column) const;
   WallTime time(int row, int column) const;
+  RowKind kind(int row, int column) const;
 
  private:
   struct Clear {

@@ -111,11 +111,14 @@ CREATE TABLE losses (
   at timestamptz
 );
 
--- The durable messages and reminders that have not been handled.
+-- See RowKind in engine.h.
+CREATE TYPE message_kind AS ENUM ('message', 'expiry', 'position', 'activity', 'reminder');
+
+-- The work that waits for the actors.
 CREATE TABLE messages (
   id text COLLATE "C",               -- of the receiver
   number bigserial,
-  name text COLLATE "C",             -- of a reminder; NULL for a message that was sent
+  name text COLLATE "C",             -- NULL for a sent message; empty for an expiry or a position
   due timestamptz,
   body bytea,
   postponed_to timestamptz,          -- overrides `due`, and is in no index
@@ -123,6 +126,10 @@ CREATE TABLE messages (
   error text,                        -- of the last attempt
   schedule text,                     -- of a recurring reminder
   dead bool NOT NULL DEFAULT false,  -- It is a dead letter.
+  kind message_kind NOT NULL DEFAULT 'message',
+  time_to_live_ms bigint,            -- These three are a StoredExpiry of engine.h.
+  ended_at timestamptz,
+  waits_until timestamptz,
   PRIMARY KEY (id, number)
 ) WITH (fillfactor = 80);
 
@@ -133,16 +140,17 @@ CREATE VIEW queued_messages AS
   SELECT id, number, name, body, schedule, attempts, error, dead, ctid AS address,
     coalesce(postponed_to, due) AS due,
     CASE WHEN attempts > 0 THEN 'retries' WHEN name IS NULL THEN 'sent' ELSE 'reminders' END AS queue,
-    CASE WHEN dead THEN 'infinity' WHEN name IS NULL AND attempts = 0 THEN '-infinity' ELSE due END AS place
+    CASE WHEN dead THEN 'infinity' WHEN name IS NULL AND attempts = 0 THEN '-infinity' ELSE due END AS place,
+    kind, time_to_live_ms, ended_at, waits_until
   FROM messages;
 CREATE INDEX queues ON messages (id,
   (CASE WHEN attempts > 0 THEN 'retries' WHEN name IS NULL THEN 'sent' ELSE 'reminders' END),
   (CASE WHEN dead THEN 'infinity' WHEN name IS NULL AND attempts = 0 THEN '-infinity' ELSE due END), number)
   WHERE NOT dead;
-CREATE INDEX reminders ON messages (id, name,
+CREATE INDEX reminders ON messages (id, kind, name,
   (CASE WHEN dead THEN 'infinity' WHEN name IS NULL AND attempts = 0 THEN '-infinity' ELSE due END))
   WITH (deduplicate_items = off) WHERE name IS NOT NULL;
-CREATE INDEX positions ON messages (split_part(id, '/', 1)) WITH (deduplicate_items = off) WHERE name = '.position';
+CREATE INDEX positions ON messages (split_part(id, '/', 1)) WITH (deduplicate_items = off) WHERE kind = 'position';
 CREATE INDEX retries ON messages (due) WHERE attempts > 0 AND NOT dead;
 CREATE INDEX dead_letters ON messages (id, number) WHERE dead;
 

@@ -1,6 +1,6 @@
 #include "goakt/durable/storage/sqlite/internal/maintenance.h"
 
-#include "goakt/durable/storage/durable_work.h"
+#include "goakt/durable/storage/sqlite/internal/messages.h"
 
 #include <algorithm>
 #include <cmath>
@@ -45,19 +45,18 @@ TreeSize measure_tree(Database& db, std::string_view name) {
   return seen;
 }
 
-// Divides the rows that have names among their types, in the proportions of the first ones.
+// Divides the rows that were not sent among their kinds, in the proportions of the first ones.
 void count_by_type(Database& db, std::int64_t named, StoreStatus& status) {
   constexpr std::int64_t kMaxCounted = 250'000;
-  const std::string activity = row_name(work::Activity{}), expiry = row_name(work::Expiry{}),
-                    position = row_name(work::Position{});
-  auto row = db.query("maintenance.count_names", activity, expiry, position, kMaxCounted);
+  auto row = db.query("maintenance.count_kinds", stored_kind(RowKind::reminder),
+                      stored_kind(RowKind::activity), stored_kind(RowKind::expiry), kMaxCounted);
   if (!row.next()) return;
   const std::int64_t counted = row.number(0);
   const std::int64_t all = counted < kMaxCounted ? counted : std::max(named, counted);
   const auto scaled = [&](std::int64_t rows) { return rows == 0 ? 0 : rows * all / counted; };
-  status.activities = scaled(row.number(1));
-  status.expiries = scaled(row.number(2));
-  status.reminders = scaled(counted - row.number(1) - row.number(2) - row.number(3));
+  status.reminders = scaled(row.number(1));
+  status.activities = scaled(row.number(2));
+  status.expiries = scaled(row.number(3));
 }
 
 }  // namespace

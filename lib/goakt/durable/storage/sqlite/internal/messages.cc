@@ -2,11 +2,11 @@
 
 #include "goakt/base/checked_time.h"
 #include "goakt/base/text.h"
-#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/wake_ups/prefetch.h"
 
 #include <algorithm>
 #include <chrono>
+#include <tuple>
 #include <utility>
 
 namespace goakt::storage::sqlite {
@@ -21,8 +21,14 @@ WallTime time_in(const Database::Rows& row, int column) {
   return WallTime(Duration(row.number(column)));
 }
 
+// The name follows the kind.
+RowKey key_in(const Database::Rows& row, int column) {
+  return {static_cast<RowKind>(row.number(column)), row.bytes(column + 1)};
+}
+
 DueMessage message_in(const Database::Rows& row) {
-  return {row.number(0), row.bytes(1), row.bytes(2), row.bytes(3), static_cast<int>(row.number(4))};
+  return {row.number(0), key_in(row, 1), row.bytes(3), row.bytes(4),
+          static_cast<int>(row.number(5))};
 }
 
 }  // namespace
@@ -35,22 +41,26 @@ void Messages::send(const Effect& effect) {
 void Messages::remind(const std::string& id, const Effect& effect, bool replaces) {
   const WallTime due = time_after(effect.op == Effect::Op::remind ? now_ : WallTime(),
                                   std::chrono::milliseconds(effect.number));
+  const StoredExpiry::Delay delay = effect.expiry.delay.value_or(StoredExpiry::Delay{});
+  const auto write = [&](const char* statement, auto... further) {
+    return db_.run(statement, id, stored_kind(effect.kind), effect.key, ticks_of(due),
+                   Blob{effect.body}, effect.schedule, effect.expiry.time_to_live.count(),
+                   ticks_of(delay.end), ticks_of(delay.limit), further...);
+  };
   if (replaces) {
-    if (db_.run("messages.postpone_reminder", id, effect.key, ticks_of(due), Blob{effect.body},
-                effect.schedule, ticks_of(now_)) != 0)
-      return;
+    if (write("messages.postpone_reminder", ticks_of(now_)) != 0) return;
     forget(id, effect);
   }
-  db_.run("messages.remind", id, effect.key, ticks_of(due), Blob{effect.body}, effect.schedule);
+  write("messages.remind");
   changed_.try_emplace(id);
   if (due <= now_) wake_now(id, {.at = now_, .is_reminder = true});
 }
 
 void Messages::forget(const std::string& id, const Effect& effect) {
-  if (effect.key.empty())
+  if (effect.forgets_all())
     db_.run("messages.cancel_all_reminders", id);
   else
-    db_.run("messages.cancel_reminder", id, effect.key);
+    db_.run("messages.cancel_reminder", id, stored_kind(effect.kind), effect.key);
   changed_.try_emplace(id);
 }
 
@@ -158,43 +168,53 @@ void Messages::add_prefetch(const std::string& id, std::vector<Prefetch>& prefet
   prefetches.push_back({id, token, *std::move(message)});
 }
 
-std::vector<StoredReminder> Messages::reminders_of(std::string_view id) {
-  std::vector<StoredReminder> reminders;
-  const auto read = [&](const std::string& after, std::size_t most) {
-    for (auto row = db_.query("messages.reminders_of", id, after, row_limit(most)); row.next();)
-      reminders.push_back({row.bytes(0), time_in(row, 1), row.bytes(2), row.number(3) != 0});
+std::vector<OwnRow> Messages::own_rows_of(std::string_view id) {
+  std::vector<OwnRow> rows;
+  const auto read = [&](RowKind first, RowKind last, std::size_t most) {
+    auto row = db_.query("messages.own_rows", id, stored_kind(first), stored_kind(last),
+                         stored_kind(RowKind::position), row_limit(most));
+    while (row.next()) {
+      StoredExpiry expiry{std::chrono::milliseconds(row.number(5))};
+      if (row.number(7) != 0) expiry.delay = StoredExpiry::Delay{time_in(row, 6), time_in(row, 7)};
+      rows.push_back({key_in(row, 0), time_in(row, 2), row.bytes(3), row.number(4) != 0, expiry,
+                      row.bytes(8)});
+    }
   };
-  read({}, kMaxLoadedNames);
-  if (const auto after = rest_of_load(reminders)) read(*after, kMaxLoadedReminders + 1);
-  return reminders;
+  read(RowKind::expiry, RowKind::activity, kMaxLoadedOthers);
+  read(RowKind::reminder, RowKind::reminder, kMaxLoadedReminders + 1);
+  return rows;
 }
 
 std::vector<WaitingMessage> Messages::waiting_for(std::string_view id) {
   std::vector<WaitingMessage> waiting;
   for (auto row = db_.query("messages.waiting_for", id, row_limit(WaitingMessage::kMaxLoaded));
        row.next();)
-    waiting.push_back({row.number(0), row.bytes(1), time_in(row, 2), row.number(3) != 0});
+    waiting.push_back({row.number(0), key_in(row, 1), time_in(row, 3), row.number(4) != 0});
   return waiting;
 }
 
 std::vector<MessageRow> Messages::positions() {
   std::vector<MessageRow> rows;
-  const std::string name = row_name(work::Position{});
-  auto row = db_.query("messages.projection_positions", name);
-  while (row.next()) rows.push_back({row.bytes(5), message_in(row), time_in(row, 6)});
+  auto row = db_.query("messages.projection_positions", stored_kind(RowKind::position));
+  while (row.next()) rows.push_back({row.bytes(6), message_in(row), time_in(row, 7)});
   return rows;
 }
 
 std::vector<MessageRow> Messages::list(const MessageQuery& query) {
   if (query.only_positions) return positions();
   const bool of_failed = query.only_failed || query.only_dead_letters;
+  const RowKey wanted{query.kind.value_or(RowKind::message), query.name};
+  const RowKey& after = query.after_key;
+  const bool seeks_wanted = std::tie(query.id, wanted) > std::tie(query.after_id, after);
+  const std::string& first_id = seeks_wanted ? query.id : query.after_id;
+  const RowKey& first = seeks_wanted ? wanted : after;
   auto key =
       of_failed ? db_.query("messages.list_failed", query.id, query.after_id, query.after_number,
-                            query.after_reminder, std::int64_t{query.only_reminders},
+                            stored_kind(after.kind), after.name, std::int64_t{query.only_reminders},
                             std::int64_t{query.only_dead_letters}, MessageQuery::kMaxExamined)
       : query.only_reminders
-          ? db_.query("messages.list_by_name", query.id, query.after_id, query.after_reminder,
-                      query.reminder)
+          ? db_.query("messages.list_by_key", query.id, first_id, stored_kind(first.kind),
+                      first.name, query.after_id, stored_kind(after.kind), after.name)
           : db_.query("messages.list_by_number", query.id, query.after_id, query.after_number);
   const bool skips_in_index = query.only_reminders && !of_failed;
   std::vector<MessageRow> rows;
@@ -202,13 +222,13 @@ std::vector<MessageRow> Messages::list(const MessageQuery& query) {
   for (auto left = MessageQuery::kMaxExamined * MessageQuery::kSkippedPerRow;
        left > 0 && rows.size() < query.limit && key.next();) {
     if (!query.last_id.empty() && key.bytes(0) > query.last_id) break;
-    const bool is_selected = query.selects_name(key.bytes(1));
+    const bool is_selected = query.selects(key_in(key, 1));
     left -= skips_in_index && !is_selected ? 1 : MessageQuery::kSkippedPerRow;
     if (left > 0 && !is_selected) continue;
-    auto row = db_.query("messages.listed_row", key.number(2));
+    auto row = db_.query("messages.listed_row", key.number(3));
     if (!row.next()) break;
     rows.push_back(
-        {row.bytes(5), message_in(row), time_in(row, 6), row.bytes(7), row.number(8) != 0});
+        {row.bytes(6), message_in(row), time_in(row, 7), row.bytes(8), row.number(9) != 0});
     bytes += rows.back().message.body.size();
     if (bytes >= kMaxResponseBytes) left = 0;
     rows.back().ends_scan = left <= 0;

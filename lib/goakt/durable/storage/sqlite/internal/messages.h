@@ -15,6 +15,11 @@
 
 namespace goakt::storage::sqlite {
 
+// Returns the value of the column `kind`.
+inline std::int64_t stored_kind(RowKind kind) {
+  return static_cast<std::int64_t>(kind);
+}
+
 // Reads and writes durable messages and reminders within one SQLite transaction. It uses the table
 // `messages`, and the table `wake_ups`, which says when each grain must next be woken. The clock is
 // read once, so all operations of the transaction see the same time.
@@ -40,7 +45,7 @@ class Messages final : public DueWakeUps {
   std::optional<LoneMessage> lone_message_of(const std::string& id);
   // Adds nothing unless the actor has a lone message.
   void add_prefetch(const std::string& id, std::vector<Prefetch>& prefetches);
-  std::vector<StoredReminder> reminders_of(std::string_view id);
+  std::vector<OwnRow> own_rows_of(std::string_view id);
   std::vector<WaitingMessage> waiting_for(std::string_view id);
   // See MessageQuery::only_positions.
   std::vector<MessageRow> positions();

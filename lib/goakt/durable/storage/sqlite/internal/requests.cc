@@ -101,8 +101,8 @@ std::size_t size_of_response(const Loaded& row) {
   std::size_t bytes = row.state.bytes.size() + row.waiting.size() * sizeof(WaitingMessage);
   if (row.lone_message) bytes += row.lone_message->body.size();
   for (const std::string& key : row.keys) bytes += sizeof(key) + key.size();
-  for (const StoredReminder& reminder : row.reminders)
-    bytes += sizeof(reminder) + reminder.name.size() + reminder.schedule.size();
+  for (const OwnRow& own : row.own_rows)
+    bytes += sizeof(own) + own.key.name.size() + own.schedule.size() + own.body.size();
   return bytes;
 }
 
@@ -136,7 +136,7 @@ std::vector<Loaded> load_all(Database& db, std::span<const std::string_view> ids
                     .version = row.number(0),
                     .state = {row.bytes(1), row.bytes(2)},
                     .created = row.number(3),
-                    .reminders = Messages(db).reminders_of(id),
+                    .own_rows = Messages(db).own_rows_of(id),
                     .now = SystemClock::instance().wall(),
                     .has_due_messages = Messages(db).outlook_of(std::string(id)).has_due});
     if (rows.back().has_due_messages)

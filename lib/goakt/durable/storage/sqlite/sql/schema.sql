@@ -53,6 +53,7 @@ CREATE TABLE losses (
   at INTEGER NOT NULL
 );
 
+-- `kind` is a RowKind of engine.h, where 0 is a sent message. The columns behind it are a StoredExpiry.
 CREATE TABLE messages (
   number INTEGER PRIMARY KEY AUTOINCREMENT,
   id TEXT NOT NULL,
@@ -62,12 +63,16 @@ CREATE TABLE messages (
   error TEXT NOT NULL DEFAULT '',
   body BLOB NOT NULL,
   schedule TEXT NOT NULL DEFAULT '',
-  dead INTEGER NOT NULL DEFAULT 0
+  dead INTEGER NOT NULL DEFAULT 0,
+  kind INTEGER NOT NULL DEFAULT 0,
+  time_to_live_ms INTEGER NOT NULL DEFAULT 0,
+  ended_at INTEGER NOT NULL DEFAULT 0,
+  waits_until INTEGER NOT NULL DEFAULT 0
 );
 CREATE INDEX messages_by_id ON messages (id);
-CREATE INDEX reminders ON messages (id, name) WHERE name <> '';
-CREATE INDEX reminder_queue ON messages (id, due) WHERE name <> '' AND attempts = 0;
-CREATE INDEX sent_queue ON messages (id) WHERE name = '' AND attempts = 0;
+CREATE INDEX reminders ON messages (id, kind, name) WHERE kind <> 0;
+CREATE INDEX reminder_queue ON messages (id, due) WHERE kind <> 0 AND attempts = 0;
+CREATE INDEX sent_queue ON messages (id) WHERE kind = 0 AND attempts = 0;
 CREATE INDEX retry_queue ON messages (id, due) WHERE attempts > 0 AND dead = 0;
 CREATE INDEX dead_letters ON messages (id) WHERE dead;
 

@@ -36,16 +36,17 @@ END $$ LANGUAGE plpgsql;
 --   'state'     type     state     version  created; flag: a message is due
 --   'lone'               body      number
 --   'key'       key
---   'reminder'  name                        schedule; due; flag: it is a dead letter
---   'waiting'   name               number   due; flag: it has failed
+--   'own'       name     body      to live  kind; schedule; due; ended_at; waits_until; flag: it is a dead letter
+--   'waiting'   name               number   kind; due; flag: it has failed
 CREATE TYPE loaded_part AS (
-  part text, name text, data bytea, number bigint, created bigint, schedule text, due timestamptz, flag bool
+  part text, name text, data bytea, number bigint, created bigint, schedule text, due timestamptz, flag bool,
+  kind message_kind, ended_at timestamptz, waits_until timestamptz
 );
 
 -- Reads the actors in order, and ends after the one with which the response reaches `most_bytes`. A row
 -- that was removed since the fence had no state.
-CREATE FUNCTION read_actors(caller text[], ids text[], most_keys bigint, most_reminders bigint, most_waiting bigint,
-  most_bytes bigint) RETURNS SETOF loaded_part
+CREATE FUNCTION read_actors(caller text[], ids text[], most_keys bigint, most_reminders bigint, most_others bigint,
+  most_waiting bigint, most_bytes bigint) RETURNS SETOF loaded_part
 SET enable_sort = off AS $$
 DECLARE
   row_overhead CONSTANT int := 64;
@@ -66,12 +67,13 @@ BEGIN
     fronts := or_beginning(stored.fronts);
     has_messages := NOT is_without_messages(actor, fronts);
     has_due := has_messages AND due_since(actor, fronts) IS NOT NULL;
-    RETURN NEXT ('state', stored.type, stored.state, stored.version, stored.created, NULL, NULL, has_due)::loaded_part;
+    RETURN NEXT ('state', stored.type, stored.state, stored.version, stored.created, NULL, NULL, has_due,
+      NULL, NULL, NULL)::loaded_part;
     most_bytes := most_bytes - coalesce(length(stored.state), 0);
     IF has_due THEN
       lone := lone_message(actor, fronts);
       IF lone.number IS NOT NULL THEN
-        RETURN NEXT ('lone', NULL, lone.body, lone.number, NULL, NULL, NULL, NULL)::loaded_part;
+        RETURN NEXT ('lone', NULL, lone.body, lone.number, NULL, NULL, NULL, NULL, NULL, NULL, NULL)::loaded_part;
         most_bytes := most_bytes - length(lone.body);
       END IF;
     END IF;
@@ -84,18 +86,21 @@ BEGIN
 
     is_expiring := false;
     FOR loaded IN
-      SELECT 'reminder', name, NULL::bytea, NULL::bigint, NULL::bigint, schedule, due, dead
-      FROM reminders_of(actor, fronts, most_reminders)
+      SELECT 'own', name, CASE WHEN kind = 'position' THEN body END, time_to_live_ms, NULL::bigint, schedule, due, dead,
+        kind, ended_at, waits_until
+      FROM (SELECT * FROM own_rows(actor, fronts, 'expiry', 'activity', most_others)
+        UNION ALL SELECT * FROM own_rows(actor, fronts, 'reminder', 'reminder', most_reminders)) own
     LOOP
       RETURN NEXT loaded;
       most_bytes := most_bytes - row_overhead - length(loaded.name) - coalesce(length(loaded.schedule), 0);
       -- This is Expiry::is_due() of expiry.h.
-      IF loaded.name = '.expiry' AND (loaded.due <= now() OR loaded.schedule LIKE '% %') THEN is_expiring := true; END IF;
+      IF loaded.kind = 'expiry' AND (loaded.due <= now() OR loaded.waits_until IS NOT NULL) THEN is_expiring := true; END IF;
     END LOOP;
 
     -- An expiry waits for the work that is owed to the state.
     IF is_expiring THEN
-      RETURN QUERY SELECT 'waiting', name, NULL::bytea, number, NULL::bigint, NULL, due, attempts > 0
+      RETURN QUERY SELECT 'waiting', name, NULL::bytea, number, NULL::bigint, NULL, due, attempts > 0,
+        kind, NULL::timestamptz, NULL::timestamptz
       FROM queued_messages WHERE id = actor AND NOT dead ORDER BY number LIMIT most_waiting;
       GET DIAGNOSTICS waiting = ROW_COUNT;
       most_bytes := most_bytes - waiting * row_overhead;

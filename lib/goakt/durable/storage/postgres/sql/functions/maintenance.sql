@@ -6,7 +6,8 @@ CREATE FUNCTION sample_percentage(relation regclass) RETURNS float8
 
 -- Extrapolates from a sample, because the planner's statistics may be missing or hours old.
 CREATE FUNCTION store_status(caller text[], OUT server_version text, OUT states bigint, OUT empty_rows bigint,
-  OUT sent bigint, OUT reminders bigint, OUT last_event bigint, OUT keys bigint, OUT is_estimate bool) AS $$
+  OUT sent bigint, OUT reminders bigint, OUT last_event bigint, OUT keys bigint, OUT is_estimate bool,
+  OUT activities bigint, OUT expiries bigint) AS $$
 DECLARE
   of_actors float8;
   of_messages float8;
@@ -21,8 +22,9 @@ BEGIN
   is_estimate := least(of_actors, of_messages, of_replies) < 100;
   SELECT count(*) FILTER (WHERE type <> '') * 100 / of_actors, count(*) FILTER (WHERE type = '') * 100 / of_actors
     INTO states, empty_rows FROM actors TABLESAMPLE SYSTEM (of_actors) REPEATABLE (0);
-  SELECT (count(*) - count(name)) * 100 / of_messages, count(name) * 100 / of_messages
-    INTO sent, reminders FROM messages TABLESAMPLE SYSTEM (of_messages) REPEATABLE (0);
+  SELECT count(*) FILTER (WHERE kind = 'message') * 100 / of_messages, count(*) FILTER (WHERE kind = 'reminder') * 100 / of_messages,
+    count(*) FILTER (WHERE kind = 'activity') * 100 / of_messages, count(*) FILTER (WHERE kind = 'expiry') * 100 / of_messages
+    INTO sent, reminders, activities, expiries FROM messages TABLESAMPLE SYSTEM (of_messages) REPEATABLE (0);
   SELECT count(*) * 100 / of_replies INTO keys FROM replies TABLESAMPLE SYSTEM (of_replies) REPEATABLE (0);
 END $$ LANGUAGE plpgsql;
 

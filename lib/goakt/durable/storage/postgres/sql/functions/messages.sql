@@ -22,7 +22,7 @@ CREATE FUNCTION settle_message(actor text, outcome handled_message) RETURNS void
 END $$ LANGUAGE plpgsql;
 
 -- Makes a message or a dead letter due at once. Returns false if there is none of that number, or if it
--- is no longer what the operator's node has checked. A listed value of NULL matches any.
+-- is no longer what the operator's node has checked.
 CREATE FUNCTION retry_unchanged_message(caller text[], actor text, message bigint, listed_body bytea, was_dead bool)
 RETURNS bool AS $$ BEGIN
   PERFORM guard(caller);
@@ -31,33 +31,30 @@ RETURNS bool AS $$ BEGIN
   INSERT INTO actors (id) VALUES (actor) ON CONFLICT (id) DO UPDATE SET fronts = NULL;
   DELETE FROM actors WHERE id = actor AND token IS NULL AND type = '';
   UPDATE messages SET due = now(), postponed_to = NULL, dead = false
-  WHERE id = actor AND number = message AND (body = listed_body AND dead = was_dead) IS NOT FALSE;
+  WHERE id = actor AND number = message AND coalesce(body, '') = listed_body AND dead = was_dead;
   IF NOT FOUND THEN RETURN false; END IF;
   INSERT INTO wake_ups (id, kind, at) VALUES (actor, wake_up_kind(actor), now());
   RETURN true;
 END $$ LANGUAGE plpgsql;
 
--- For nodes of schema version 6.
-CREATE FUNCTION retry_message(caller text[], actor text, message bigint) RETURNS bool AS $$ BEGIN
-  RETURN retry_unchanged_message(caller, actor, message, listed_body => NULL, was_dead => NULL);
-END $$ LANGUAGE plpgsql;
-
 -- See MessageQuery in engine.h.
 CREATE TYPE message_query AS (
-  id text, reminder text, reminder_prefix text,
+  id text, kind message_kind, name text,
   only_failed bool, only_sent bool, only_reminders bool, only_dead_letters bool,
-  after_id text, after_number bigint, after_reminder text, most bigint
+  after_id text, after_number bigint, after_kind message_kind, after_name text, most bigint
 );
 
 CREATE TYPE listed_message AS (
-  number bigint, name text, body bytea, schedule text, attempts int, id text, due timestamptz, error text, dead bool
+  number bigint, kind message_kind, name text, body bytea, schedule text, attempts int,
+  id text, due timestamptz, error text, dead bool
 );
 
 -- The conditions of a query that the index for its order serves. The planner inlines them.
-CREATE FUNCTION is_in_range(wanted message_query, last_id text, id text, name text, number bigint) RETURNS bool IMMUTABLE AS $$
+CREATE FUNCTION is_in_range(wanted message_query, last_id text, id text, kind message_kind, name text, number bigint)
+RETURNS bool IMMUTABLE AS $$
   SELECT (wanted.id = '' OR id = wanted.id) AND (last_id = '' OR id <= last_id) AND CASE WHEN wanted.only_reminders
-    THEN name IS NOT NULL AND (id, name) > (wanted.after_id, wanted.after_reminder)
-      AND (wanted.reminder = '' OR name = wanted.reminder) AND (wanted.reminder_prefix = '' OR name ^@ wanted.reminder_prefix)
+    THEN name IS NOT NULL AND (id, kind, name) > (wanted.after_id, wanted.after_kind, wanted.after_name)
+      AND (wanted.kind IS NULL OR kind = wanted.kind) AND (wanted.name = '' OR name = wanted.name)
     ELSE (id, number) > (wanted.after_id, wanted.after_number)
       AND (wanted.id = '' OR wanted.id <> wanted.after_id OR number > wanted.after_number) END
 $$ LANGUAGE sql;
@@ -84,7 +81,7 @@ BEGIN
   SELECT histogram_bounds::text INTO bounds FROM pg_stats
   WHERE schemaname = current_schema() AND tablename = 'messages' AND attname = 'id';
   bound := bounds[width_bucket(actor, bounds) + ceil(cardinality(bounds) * distance / total)::int];
-  RETURN (SELECT id FROM messages WHERE name IS NOT NULL AND id >= bound ORDER BY id, name LIMIT 1);
+  RETURN (SELECT id FROM messages WHERE name IS NOT NULL AND id >= bound ORDER BY id, kind, name LIMIT 1);
 END $$ LANGUAGE plpgsql;
 
 -- Each call is planned anew, because the best index depends on the filters. The query has only the
@@ -93,10 +90,10 @@ END $$ LANGUAGE plpgsql;
 -- No index has the failed messages in the order of the list. If they are few, they are sorted. If they
 -- are many, a scan of all messages finds enough of them.
 --
--- The index of reminders skips the names without a prefix, and does not read their rows. The limit does
+-- The index of reminders skips the rows of other kinds, and does not read them. The limit does
 -- not count these, so such a scan stops at an actor; see MessageQuery::kSkippedPerRow.
-CREATE FUNCTION list_messages_up_to(caller text[], wanted message_query, last_id text, max_examined bigint, max_bytes bigint)
-RETURNS TABLE (number bigint, name text, body bytea, schedule text, attempts int, id text, due timestamptz,
+CREATE FUNCTION list_messages(caller text[], wanted message_query, last_id text, max_examined bigint, max_bytes bigint)
+RETURNS TABLE (number bigint, kind message_kind, name text, body bytea, schedule text, attempts int, id text, due timestamptz,
   error text, dead bool, ends_scan bool)
 STABLE SET plan_cache_mode = force_custom_plan SET enable_sort = off AS $$
 #variable_conflict use_column
@@ -114,23 +111,24 @@ BEGIN
   END IF;
   IF are_few THEN
     -- OFFSET keeps the planner from using another index for the conditions and the order.
-    OPEN candidates FOR SELECT number, name, body, schedule, attempts, id, due, error, dead
-    FROM (SELECT * FROM failed_messages(wanted) OFFSET 0) failed WHERE is_in_range(wanted, last_id, id, name, number)
-    ORDER BY id, CASE WHEN wanted.only_reminders THEN name END, number;
+    OPEN candidates FOR SELECT number, kind, name, body, schedule, attempts, id, due, error, dead
+    FROM (SELECT * FROM failed_messages(wanted) OFFSET 0) failed WHERE is_in_range(wanted, last_id, id, kind, name, number)
+    ORDER BY id, CASE WHEN wanted.only_reminders THEN kind END, CASE WHEN wanted.only_reminders THEN name END, number;
   ELSE
-    IF wanted.reminder_prefix <> '' AND wanted.id = '' THEN stop_id := actor_behind(wanted.after_id, 100 * max_examined); END IF;
-    OPEN candidates FOR SELECT number, name, body, schedule, attempts, id, due, error, dead FROM queued_messages
-    WHERE is_in_range(wanted, last_id, id, name, number) AND (stop_id IS NULL OR id < stop_id)
+    IF wanted.kind IS NOT NULL AND wanted.id = '' THEN stop_id := actor_behind(wanted.after_id, 100 * max_examined); END IF;
+    OPEN candidates FOR SELECT number, kind, name, body, schedule, attempts, id, due, error, dead FROM queued_messages
+    WHERE is_in_range(wanted, last_id, id, kind, name, number) AND (stop_id IS NULL OR id < stop_id)
       AND (wanted.only_reminders OR NOT wanted.only_dead_letters OR dead)
-    ORDER BY id, CASE WHEN wanted.only_reminders THEN name END, CASE WHEN NOT wanted.only_reminders THEN number END
+    ORDER BY id, CASE WHEN wanted.only_reminders THEN kind END, CASE WHEN wanted.only_reminders THEN name END,
+      CASE WHEN NOT wanted.only_reminders THEN number END
     LIMIT max_examined;
   END IF;
   LOOP
-    FETCH candidates INTO number, name, body, schedule, attempts, id, due, error, dead;
+    FETCH candidates INTO number, kind, name, body, schedule, attempts, id, due, error, dead;
     EXIT WHEN NOT FOUND;
     examined := examined + 1;
     CONTINUE WHEN examined < max_examined AND (wanted.only_failed AND attempts = 0 OR wanted.only_dead_letters AND NOT dead
-      OR wanted.only_sent AND name IS NOT NULL);
+      OR wanted.only_sent AND kind <> 'message');
     returned := returned + 1;
     IF returned > wanted.most THEN RETURN; END IF;
     bytes := bytes + coalesce(length(body), 0);
@@ -138,12 +136,6 @@ BEGIN
     RETURN NEXT;
     IF ends_scan OR returned = wanted.most THEN RETURN; END IF;
   END LOOP;
-  RETURN QUERY SELECT number, name, body, schedule, attempts, id, due, error, dead, true FROM queued_messages
-  WHERE id = stop_id AND name IS NOT NULL AND (last_id = '' OR id <= last_id) ORDER BY name LIMIT 1;
-END $$ LANGUAGE plpgsql;
-
-CREATE FUNCTION list_messages(caller text[], wanted message_query, max_examined bigint, max_bytes bigint)
-RETURNS TABLE (number bigint, name text, body bytea, schedule text, attempts int, id text, due timestamptz,
-  error text, dead bool, ends_scan bool) AS $$ BEGIN
-  RETURN QUERY SELECT * FROM list_messages_up_to(caller, wanted, '', max_examined, max_bytes);
+  RETURN QUERY SELECT number, kind, name, body, schedule, attempts, id, due, error, dead, true FROM queued_messages
+  WHERE id = stop_id AND name IS NOT NULL AND (last_id = '' OR id <= last_id) ORDER BY kind, name LIMIT 1;
 END $$ LANGUAGE plpgsql;

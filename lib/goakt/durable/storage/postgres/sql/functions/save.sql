@@ -13,13 +13,20 @@ CREATE TYPE handled_message AS (
   is_given_up bool  -- After this error, there is no further attempt.
 );
 
+-- See RowKey in engine.h.
+CREATE TYPE row_key AS (kind message_kind, name text);
+
 CREATE TYPE new_reminder AS (
+  kind message_kind,
   name text,
   body bytea,
   schedule text,
   delay_ms bigint,  -- It is due after this time, or if that is NULL, ...
   epoch_ms bigint,  -- ... at this time since 1970.
-  replaces bool     -- The actor may have a reminder of this name already.
+  replaces bool,    -- The actor may have a row of this kind and name already.
+  time_to_live_ms bigint,
+  ended_at timestamptz,
+  waits_until timestamptz
 );
 
 CREATE TYPE new_message AS (
@@ -44,7 +51,7 @@ CREATE TYPE actor_save AS (
   stamp text,        -- the indexed fields
   digest bigint,     -- of the state's index entries
   handled handled_message[],
-  cancelled text[],  -- names of reminders; the empty name stands for all
+  cancelled row_key[],  -- NULL as the kind stands for all
   reminders new_reminder[],
   sends new_message[],
   events new_event[],

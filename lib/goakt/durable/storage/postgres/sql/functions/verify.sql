@@ -10,13 +10,14 @@ CREATE TYPE actor_check AS (
   most_others bigint      -- from each of the other queues
 );
 
-CREATE TYPE fetched_message AS (number bigint, name text, body bytea, schedule text, attempts int);
+CREATE TYPE fetched_message AS (number bigint, kind message_kind, name text, body bytea, schedule text, attempts int);
 
 -- Returns for each request its messages, and then a row without a number that has the verdict: NULL,
 -- that of `refuse`, or 'deferred' if the response has no room for a fetch. The limits of bytes are
 -- exceeded by at most one message and one fetch.
 CREATE FUNCTION verify(caller text[], checks actor_check[], fetch_bytes bigint, response_bytes bigint)
-RETURNS TABLE (number bigint, name text, body bytea, schedule text, attempts int, verdict text, at timestamptz)
+RETURNS TABLE (number bigint, kind message_kind, name text, body bytea, schedule text, attempts int,
+  verdict text, at timestamptz)
 SET enable_sort = off AS $$
 DECLARE
   request actor_check;
@@ -34,7 +35,7 @@ BEGIN
       verdict := 'deferred';
     ELSIF request.most_reminders > 0 THEN
       bytes := 0;
-      FOR number, name, body, schedule, attempts IN
+      FOR number, kind, name, body, schedule, attempts IN
         SELECT * FROM due_messages(request.id, or_beginning(stored.fronts), request.most_reminders, request.most_others)
       LOOP
         RETURN NEXT;
@@ -43,6 +44,7 @@ BEGIN
       END LOOP;
       response_bytes := response_bytes - bytes;
       number := NULL;
+      kind := NULL;
       name := NULL;
       body := NULL;
       schedule := NULL;
@@ -56,10 +58,10 @@ CREATE FUNCTION due_messages(actor text, fronts queue_fronts, most_reminders big
 RETURNS SETOF fetched_message STABLE AS $$
   -- A postponed reminder is ahead of its turn until it is requeued. So the candidates are all up to the
   -- last one that could be fetched among those that are not postponed.
-  (SELECT number, name, body, schedule, attempts FROM (
+  (SELECT number, kind, name, body, schedule, attempts FROM (
      SELECT *, count(*) FILTER (WHERE due = place) OVER (ORDER BY place, number ROWS UNBOUNDED PRECEDING) AS in_turn
      FROM head_of_queue(actor, 'reminders', fronts, now(), NULL)) candidates
    WHERE in_turn <= most_reminders AND due <= now() ORDER BY due, number LIMIT most_reminders)
-  UNION ALL SELECT number, name, body, schedule, attempts FROM head_of_queue(actor, 'sent', fronts, now(), most_others)
-  UNION ALL SELECT number, name, body, schedule, attempts FROM head_of_queue(actor, 'retries', fronts, now(), most_others)
+  UNION ALL SELECT number, kind, name, body, schedule, attempts FROM head_of_queue(actor, 'sent', fronts, now(), most_others)
+  UNION ALL SELECT number, kind, name, body, schedule, attempts FROM head_of_queue(actor, 'retries', fronts, now(), most_others)
 $$ LANGUAGE sql;

@@ -15,10 +15,9 @@ SELECT pagetype, length(path) - length(replace(path, '/', '')) AS depth, ncell,
   iif(pagetype = 'leaf' OR payload > 0, ncell, 0) AS entries, pgsize
 FROM dbstat WHERE name = :name;
 
--- name: count_names(activity_prefix, expiry, position, most)
-SELECT count(*), count(*) FILTER (WHERE instr(name, :activity_prefix) = 1),
-  count(*) FILTER (WHERE name = :expiry), count(*) FILTER (WHERE name = :position)
-FROM (SELECT name FROM messages INDEXED BY reminders WHERE name <> '' LIMIT :most);
+-- name: count_kinds(reminder, activity, expiry, most)
+SELECT count(*), sum(kind = :reminder), sum(kind = :activity), sum(kind = :expiry)
+FROM (SELECT kind FROM messages INDEXED BY reminders WHERE kind <> 0 LIMIT :most);
 
 -- name: list_actors(first, after, max_rows)
 SELECT id, version, length(state), type FROM actors

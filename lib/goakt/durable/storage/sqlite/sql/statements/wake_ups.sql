@@ -4,13 +4,13 @@ SELECT at, is_reminder, was_taken FROM wake_ups WHERE id = :id;
 -- name: outlook(id, now)
 -- See Outlook in wake_up_rules.h.
 SELECT EXISTS (SELECT 1 FROM messages INDEXED BY sent_queue
-    WHERE id = :id AND name = '' AND attempts = 0)
+    WHERE id = :id AND kind = 0 AND attempts = 0)
   OR EXISTS (SELECT 1 FROM messages INDEXED BY reminder_queue
-    WHERE id = :id AND name <> '' AND attempts = 0 AND due <= :now)
+    WHERE id = :id AND kind <> 0 AND attempts = 0 AND due <= :now)
   OR EXISTS (SELECT 1 FROM messages INDEXED BY retry_queue
     WHERE id = :id AND attempts > 0 AND dead = 0 AND due <= :now),
   (SELECT min(due) FROM messages INDEXED BY reminder_queue
-    WHERE id = :id AND name <> '' AND attempts = 0 AND due > :now),
+    WHERE id = :id AND kind <> 0 AND attempts = 0 AND due > :now),
   (SELECT min(due) FROM messages INDEXED BY retry_queue
     WHERE id = :id AND attempts > 0 AND dead = 0 AND due > :now);
 
@@ -34,9 +34,9 @@ SELECT kind, id, at FROM wake_ups WHERE kind > :kind ORDER BY kind, at LIMIT 1;
 -- name: longest_delay(now, kind, until, most)
 SELECT :now - min(min(
   coalesce((SELECT due FROM messages INDEXED BY sent_queue
-    WHERE id = woken.id AND name = '' AND attempts = 0 ORDER BY number LIMIT 1), :now),
+    WHERE id = woken.id AND kind = 0 AND attempts = 0 ORDER BY number LIMIT 1), :now),
   coalesce((SELECT min(due) FROM messages INDEXED BY reminder_queue
-    WHERE id = woken.id AND name <> '' AND attempts = 0), :now),
+    WHERE id = woken.id AND kind <> 0 AND attempts = 0), :now),
   coalesce((SELECT min(due) FROM messages INDEXED BY retry_queue
     WHERE id = woken.id AND attempts > 0 AND dead = 0), :now)))
 FROM (SELECT id FROM wake_ups WHERE kind = :kind AND at <= :until ORDER BY at LIMIT :most) woken;
