@@ -77,7 +77,8 @@ struct DeadLetter {
   std::shared_ptr<const Message> message;  // NoMessage if only its type is known
   std::string type;                        // The name of the message type.
   WallTime send_time;                      // The system's wall clock at the event.
-  std::string reason;                      // Why the message was not handled.
+  std::string reason;                      // Why the message was not handled, for people.
+  ErrorCode code = ErrorCode::dead;        // The same for programs.
 };
 
 // A filter for listing dead letters. A dead letter must match all fields of the filter. An empty

@@ -43,7 +43,7 @@ struct Pipe {
   void failed(const Error& error) {
     if (permit) permit->failed();
     const std::string path = from ? from.path() : path_of(*system.no_sender);
-    dead_letter(system, path, path, message_type<NoMessage>().name, error.message());
+    dead_letter(system, path, path, message_type<NoMessage>().name, error);
   }
 
   void succeeded(Message result) {

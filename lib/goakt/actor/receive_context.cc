@@ -188,7 +188,7 @@ void ReceiveContext::send_or_dead_letter(RefView to, Envelope* message) {
   if (GOAKT_UNLIKELY(message == nullptr))
     return internal::dead_letter(runtime, self_.path(), internal::path_of(runtime, to),
                                  goakt::message_type<NoMessage>().name,
-                                 error_text(ErrorCode::invalid_message));
+                                 Error(ErrorCode::invalid_message));
   address(*message);
   internal::deliver_or_dead_letter(runtime, to, message);
 }
@@ -237,7 +237,7 @@ void ReceiveContext::check_pipe(Status status) {
   if (status.error().code() == ErrorCode::undefined_task) return check(std::move(status));
   const std::string path = self_.path();
   internal::dead_letter(*cell_of(*this).system, path, path, goakt::message_type<NoMessage>().name,
-                        status.error().message());
+                        status.error());
 }
 
 GrainId Context::grain() const {

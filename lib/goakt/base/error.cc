@@ -1,5 +1,6 @@
 #include "goakt/base/error.h"
 
+#include "goakt/base/errors.h"
 #include "goakt/base/result.h"
 
 #include <cstdio>
@@ -14,6 +15,7 @@ struct Error::Detail {
   std::string type_name;
   std::vector<void*> stack;
   std::unique_ptr<Error> cause;
+  unsigned tags = 0;  // a bit for each ErrorTag
 };
 
 void Error::DetailDeleter::operator()(Detail* detail) const noexcept {
@@ -121,9 +123,19 @@ Error Error::clone() const {
     copy.detail().hint = detail_->hint;
     copy.detail().type_name = detail_->type_name;
     copy.detail().stack = detail_->stack;
+    copy.detail().tags = detail_->tags;
     if (detail_->cause) copy.detail().cause = std::make_unique<Error>(detail_->cause->clone());
   }
   return copy;
+}
+
+Error ErrorTags::add(Error error, ErrorTag tag) {
+  error.detail().tags |= 1U << static_cast<unsigned>(tag);
+  return error;
+}
+
+bool ErrorTags::has(const Error& error, ErrorTag tag) {
+  return error.detail_ && (error.detail_->tags & (1U << static_cast<unsigned>(tag))) != 0;
 }
 
 void must_failed(const Error& error, const char* file, int line) {

@@ -67,6 +67,7 @@ class GOAKT_API Error {
   Error clone() const;
 
  private:
+  friend struct ErrorTags;
   struct Detail;
 
   struct DetailDeleter {

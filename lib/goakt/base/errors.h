@@ -4,9 +4,37 @@
 #include "goakt/base/result.h"
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
+
+namespace goakt {
+
+// A fact about an error that the runtime decides by, and that its ErrorCode does not tell. Unlike
+// the codes, tags are no part of the API.
+enum class ErrorTag : std::uint8_t {
+  // See handler_error.h. No other tag reaches another node.
+  of_handler,
+  // No process listens at the address.
+  connection_refused,
+  closed_in_handshake,
+  handshake_timed_out,
+  // These stand for the SQLSTATE of an error of PostgreSQL.
+  sql_denied,
+  sql_unknown_statement,
+  sql_lock_timeout,
+  sql_locked_by_migration,
+};
+
+// Sets and reads the tags of an error, not those of its causes. All member functions of Error keep
+// them.
+struct GOAKT_INTERNAL_API ErrorTags {
+  static Error add(Error error, ErrorTag tag);
+  static bool has(const Error& error, ErrorTag tag);
+};
+
+}  // namespace goakt
 
 // Constructors for errors whose text contains more than that of their code. For all others, use
 // fail(ErrorCode::dead).

@@ -1,17 +1,15 @@
 #include "goakt/base/handler_error.h"
 
+#include "goakt/base/errors.h"
 #include "goakt/base/problem/ask_outcome.h"
 #include "goakt/base/problem/problem.h"
 
 #include <string>
-#include <string_view>
 #include <utility>
 
 namespace goakt {
 
 namespace {
-
-constexpr std::string_view kHandlerMark = "the receiver's handler has ended with this error";
 
 bool invites_retry(const Error& error) {
   const int status = http_status(problem_of(error.code()));
@@ -26,13 +24,13 @@ Error mark_handler_error(Error error) {
       is_handler_error(error))
     return error;
   std::string hint(error.hint());
-  hint.append(hint.empty() ? "" : "; ").append(kHandlerMark);
+  hint.append(hint.empty() ? "" : "; ").append(kHandlerHint);
   if (invites_retry(error)) error = Error(ErrorCode::handler_interrupted, error.message());
-  return std::move(error).with_hint(std::move(hint));
+  return ErrorTags::add(std::move(error).with_hint(std::move(hint)), ErrorTag::of_handler);
 }
 
 bool is_handler_error(const Error& error) {
-  return error.hint().ends_with(kHandlerMark);
+  return ErrorTags::has(error, ErrorTag::of_handler);
 }
 
 }  // namespace goakt

@@ -1,5 +1,6 @@
 #include "goakt/net/connect.h"
 
+#include "goakt/base/errors.h"
 #include "goakt/net/internal/connection_core.h"
 #include "goakt/net/internal/loop_core.h"
 #include "goakt/net/internal/readiness.h"
@@ -201,26 +202,23 @@ void check_port(const Loop& loop, const PortCheck& check, Function<void(Status)>
   ConnectOptions options{.timeout = check.timeout, .tls = check.tls};
   options.connection.idle_timeout = check.timeout;
   options.connection.read_limit = internal::PortNameReader::kMaxName;
-  internal::begin_dial(
-      loop, check.advertised, check.advertised, options,
-      [check, done = std::move(done)](Result<Connection> made) mutable {
-        if (!made) {
-          const bool is_silent =
-              std::string_view(made.error().message()).ends_with(internal::kHandshakeTimedOut);
-          if (is_silent) return done(Status());
-          return done(unexpected(std::move(made).error()));
-        }
-        const auto reader =
-            std::make_shared<internal::PortNameReader>(check, *std::move(made), std::move(done));
-        reader->connection.start(reader);
-        // If this fails, the connection reports its end.
-        static_cast<void>(reader->connection.send(kPortQuestion));
-      });
+  internal::begin_dial(loop, check.advertised, check.advertised, options,
+                       [check, done = std::move(done)](Result<Connection> made) mutable {
+                         if (!made) {
+                           if (ErrorTags::has(made.error(), ErrorTag::handshake_timed_out))
+                             return done(Status());
+                           return done(unexpected(std::move(made).error()));
+                         }
+                         const auto reader = std::make_shared<internal::PortNameReader>(
+                             check, *std::move(made), std::move(done));
+                         reader->connection.start(reader);
+                         // If this fails, the connection reports its end.
+                         static_cast<void>(reader->connection.send(kPortQuestion));
+                       });
 }
 
 bool is_refused(const Error& error) {
-  return error.is(ErrorCode::unreachable) &&
-         std::string_view(error.message()).ends_with(std::strerror(ECONNREFUSED));
+  return ErrorTags::has(error, ErrorTag::connection_refused);
 }
 
 }  // namespace goakt::net

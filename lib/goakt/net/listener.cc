@@ -1,6 +1,7 @@
 #include "goakt/net/listener.h"
 
 #include "goakt/base/backoff.h"
+#include "goakt/base/errors.h"
 #include "goakt/net/internal/connection_core.h"
 #include "goakt/net/internal/inbound_slot.h"
 #include "goakt/net/internal/loop_core.h"
@@ -161,7 +162,7 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
                  if (slot->is_displaced) return;
                  if (opened)
                    self->accept_(std::move(connection), target);
-                 else if (!std::string_view(opened.error().message()).ends_with(kClosedInHandshake))
+                 else if (!ErrorTags::has(opened.error(), ErrorTag::closed_in_handshake))
                    self->report(opened.error());
                });
   }

@@ -123,7 +123,7 @@ class GoGrainRoute final : public RemoteRoute, public std::enable_shared_from_th
           const RemoteAccess& runtime = self->client_->runtime();
           internalpb::RemoteTellGrainResponse response;
           if (const Status taken = read_response(received, response); !taken)
-            runtime.record_dead_letter(sender, to.text(), type, taken.error().message());
+            runtime.record_dead_letter(sender, to.text(), type, taken.error());
           // Not on this stack, because a request can fail before send() returns.
           runtime.tasks().run_in(ThreadPool::delivery, [self, to] { self->send_held(to); });
         };

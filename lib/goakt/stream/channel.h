@@ -170,8 +170,7 @@ class Channel : public ChannelBase {
         state.elements.push_back(std::move(element));
     }
     if (lost && ctx != nullptr)
-      internal::report_dropped(*ctx, internal::pretty_name<T>(),
-                               error_text(ErrorCode::mailbox_full));
+      internal::report_dropped(*ctx, internal::pretty_name<T>(), Error(ErrorCode::mailbox_full));
     return true;
   }
 

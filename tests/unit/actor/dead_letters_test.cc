@@ -77,10 +77,10 @@ TEST_CASE("dead letters are counted, all of them and per receiver") {
 TEST_CASE("dead letters are counted by a few causes, whatever a handler says") {
   internal::DeadLetters letters(1);
   const auto body = std::make_shared<const Message>(Message::make<Unknown>(1));
-  for (const std::string reason :
-       {"unhandled message", "actor is not alive", "actor is not alive", "mailbox is full",
-        "request timed out", "out of stock", "out of luck"})
-    letters.add({"s", "r", body, "t", {}, reason});
+  for (const ErrorCode code :
+       {ErrorCode::unhandled, ErrorCode::dead, ErrorCode::dead, ErrorCode::mailbox_full,
+        ErrorCode::request_timeout, ErrorCode::user, ErrorCode::invalid_message})
+    letters.add({"s", "r", body, "t", {}, "mailbox is full", code});
   std::string text;
   for (const auto& [cause, count] : letters.by_cause())
     if (count != 0) text.append(cause).append(" ").append(std::to_string(count)).append(" ");

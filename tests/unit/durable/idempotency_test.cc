@@ -1,3 +1,5 @@
+#include "goakt/base/formats/msgpack.h"
+#include "goakt/base/handler_error.h"
 #include "goakt/base/hash.h"
 #include "goakt/durable/storage/known_keys.h"
 #include "goakt/durable/transactions/state_access.h"
@@ -545,6 +547,30 @@ TEST_CASE("a key that release 2.0 has stored for an Any still matches") {
   REQUIRE(digest.canonical != old);
   CHECK(
       internal::decode_reply(digest, internal::encode_reply(old, Message::of(text_of("a")), 100)));
+}
+
+TEST_CASE("a stored error keeps the mark of its handler, also if release 3.1 has stored it") {
+  const auto is_marked = [](const std::string& stored) {
+    return is_handler_error(internal::decode_reply({7, 7}, stored).error());
+  };
+  const auto encoded = [](Error error) {
+    return internal::encode_reply(7, unexpected(std::move(error)), 1'000);
+  };
+  CHECK(is_marked(encoded(mark_handler_error(Error(ErrorCode::no_reply)).with_hint(""))));
+  CHECK_FALSE(is_marked(encoded(Error(ErrorCode::no_reply).with_hint(std::string(kHandlerHint)))));
+
+  std::string old;
+  msgpack::Writer writer(old);
+  writer.array(4);
+  writer.number(std::uint64_t{7});
+  writer.raw("");
+  writer.raw("");
+  writer.array(4);
+  writer.raw(error_name(ErrorCode::no_reply));
+  writer.raw("errors.errorString");
+  writer.raw("no reply");
+  writer.raw("the receiver's handler has ended with this error");
+  CHECK(is_marked(old));
 }
 
 TEST_CASE("a stored result that is cut off is an error") {

@@ -231,8 +231,7 @@ void Grains::take_mailbox(Cell& cell, Envelope* closed_inbox) {
   const Error why = x != nullptr && x->stop_error ? x->stop_error->clone() : Error(ErrorCode::dead);
   // A handler has seen what it has stashed. The stash of a durable actor is part of its mailbox.
   if (x != nullptr && !cell.has(kDurable))
-    while (Envelope* const message = x->stash.pop_front())
-      dead_letter(cell, message, why.message());
+    while (Envelope* const message = x->stash.pop_front()) dead_letter(cell, message, why);
   // A tell has just missed an activation that would have waited for the database with it.
   const bool keeps_tells = cell.has(kDurable) && why.is(ErrorCode::state_unavailable);
   std::vector<Message> mailbox;
@@ -243,7 +242,7 @@ void Grains::take_mailbox(Cell& cell, Envelope* closed_inbox) {
       return static_cast<void>(mailbox.emplace_back(message));
     }
     fail_ask(*message, why.clone());
-    dead_letter(cell, message, why.message());
+    dead_letter(cell, message, why);
   });
   if (!mailbox.empty()) take_back(grain_id_of(cell), std::move(mailbox));
 }

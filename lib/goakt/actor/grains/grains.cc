@@ -253,14 +253,13 @@ Status Grains::ask_unconfirmed(const RemoteActor& owner, Message ask) {
   Status sent = owner.route->deliver_or_return(owner.address, ask, locate_again);
   if (sent) return sent;
   fail_ask(*ask.get(), sent.error().clone());
-  dead_letter(system_, owner.address.text(), ask.release(), sent.error().message());
+  dead_letter(system_, owner.address.text(), ask.release(), sent.error());
   return sent;
 }
 
 Status Grains::reject(const GrainId& id, Message message, Error error, Refused then) {
   fail_ask(*message.get(), error.clone());
-  dead_letter(system_, system_.address_prefix() + id.path(), message.release(), error.message(),
-              then);
+  dead_letter(system_, system_.address_prefix() + id.path(), message.release(), error, then);
   return unexpected(std::move(error));
 }
 

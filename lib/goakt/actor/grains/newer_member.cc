@@ -118,7 +118,7 @@ bool Grains::pass_to_newer_member(Cell& cell, Envelope* envelope) {
   if (!leaves) return false;
   if (const Status ready = check_newer_member_is_ready(cell, type); !ready) {
     fail_ask(*envelope, ready.error().clone());
-    dead_letter(cell, envelope, ready.error().message());
+    dead_letter(cell, envelope, ready.error());
     return true;
   }
   // In a bounded mailbox, it has freed its place.

@@ -151,8 +151,7 @@ Status check_replayable(const DeadLetter& letter) {
   if (message->type().copy_construct == nullptr) return refusal("the message cannot be copied");
   if (internal::was_reported(letter))
     return refusal("its sender has got the error and may have retried, so it is not replayed");
-  if (letter.reason.starts_with(error_text(ErrorCode::state_outcome_unknown)) &&
-      message->idempotency_key().empty())
+  if (letter.code == ErrorCode::state_outcome_unknown && message->idempotency_key().empty())
     return refusal("it may have been committed and has no idempotency key, so it is not replayed");
   return {};
 }

@@ -134,7 +134,7 @@ Purge purge_in_turn(Cell& cell, const PurgeOptions& options) {
       fail_ask(*message, reason.clone());
       delete_envelope(message);
     } else {
-      dead_letter(cell, message, reason.message());
+      dead_letter(cell, message, reason);
     }
   }
   return purge;

@@ -45,7 +45,7 @@ Status replace_oldest(Cell& cell, CellExtension& x, std::uint32_t generation, En
   if (message == nullptr) {
     return fail(ErrorCode::dead);
   }
-  if (dropped != nullptr) dead_letter(cell, dropped, error_text(ErrorCode::mailbox_full));
+  if (dropped != nullptr) dead_letter(cell, dropped, Error(ErrorCode::mailbox_full));
   if (cell.inbox.try_activate(generation)) cell.system->dispatcher.schedule(cell);
   return {};
 }
@@ -150,7 +150,7 @@ Status reserve_room(Cell& cell, std::uint32_t generation, Envelope* message, boo
   }
   switch (admission->overflow) {
     case Overflow::drop_new:
-      dead_letter(cell, message, error_text(ErrorCode::mailbox_full));
+      dead_letter(cell, message, Error(ErrorCode::mailbox_full));
       return {};
     case Overflow::block:
       if (this_thread.worker == nullptr && this_thread.running == nullptr &&
@@ -198,8 +198,7 @@ void return_to_mailbox(Cell& cell, Envelope* message) {
   if (cell.has(kAdmission)) {
     Admission& admission = *extension_or_null(cell)->admission;
     if (!admission.shares_queue()) {
-      if (!take_place(admission))
-        return dead_letter(cell, message, error_text(ErrorCode::mailbox_full));
+      if (!take_place(admission)) return dead_letter(cell, message, Error(ErrorCode::mailbox_full));
       free_places(admission, 1);  // add_to_mailbox() takes it again
     }
   }

@@ -201,7 +201,7 @@ Result<Message> ask_inactive_grain(System& system, const GrainId& id, Message me
 
 Error report_ask_timeout(System& system, RefView to, std::string_view type,
                          std::chrono::nanoseconds timeout) {
-  dead_letter(system, path_of(*system.no_sender), path_of(system, to), type, kNoReplyInTime);
+  dead_letter(system, path_of(*system.no_sender), path_of(system, to), type, no_reply_in_time());
   if (to.handle() == nullptr) return Error(ErrorCode::request_timeout);
   return ask_timeout_error(*to.handle(), type, timeout);
 }
@@ -291,7 +291,7 @@ bool closes_ask_cycle(const Cell& self, const Cell* target, std::string& names) 
     if (is_ask_in_mailbox(*envelope))
       fail_ask(*envelope, std::move(allowed).error());
     else
-      dead_letter(cell, message.release(), allowed.error().message());
+      dead_letter(cell, message.release(), allowed.error());
     return true;
   }
   static_cast<void>(std::move(message).with_attributes(std::move(attributes)).release());

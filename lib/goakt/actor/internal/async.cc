@@ -178,7 +178,7 @@ void limit_ask(PendingReply::State& state, const Receiver& to, std::string_view 
   const std::uint64_t origin = origin_of(*state.slot);
   state.timer = system.timers.after(timeout, [&system, origin, self = state.self, to, type] {
     if (!complete_with_error(origin, Error(ErrorCode::request_timeout))) return;
-    dead_letter(system, self.path(), path_of(system, to), type, kNoReplyInTime);
+    dead_letter(system, self.path(), path_of(system, to), type, no_reply_in_time());
   });
 }
 

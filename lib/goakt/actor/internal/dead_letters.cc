@@ -19,7 +19,7 @@ namespace {
 
 struct Cause {
   std::string_view name;
-  ErrorCode code;  // the reason begins with the text of this code
+  ErrorCode code;
 };
 
 constexpr std::array<Cause, DeadLetters::kCauses - 1> kNamedCauses{{
@@ -33,9 +33,9 @@ constexpr std::array<Cause, DeadLetters::kCauses - 1> kNamedCauses{{
 }};
 constexpr std::string_view kOtherCause = "refused";
 
-std::size_t cause_of(std::string_view reason) {
+std::size_t cause_of(ErrorCode code) {
   std::size_t i = 0;
-  while (i < kNamedCauses.size() && !reason.starts_with(error_text(kNamedCauses[i].code))) ++i;
+  while (i < kNamedCauses.size() && kNamedCauses[i].code != code) ++i;
   return i;
 }
 
@@ -52,7 +52,7 @@ std::vector<std::pair<std::string_view, std::uint64_t>> DeadLetters::by_cause() 
 void DeadLetters::add(DeadLetter letter) {
   MutexLock lock(mutex_);
   total_.store(ring_.last_id() + 1, std::memory_order_relaxed);
-  ++by_cause_[cause_of(letter.reason)];
+  ++by_cause_[cause_of(letter.code)];
   if (const auto it = by_receiver_.find(letter.receiver); it != by_receiver_.end())
     ++it->second;
   else if (!at_limit(Limit::dead_letter_receivers, by_receiver_.size() >= kMaxReceivers))
@@ -100,10 +100,11 @@ bool is_too_large(const System& system, const Message& message) {
   return !bytes || bytes->size() > DeadLetters::kMaxBody;
 }
 
-void record(System& system, DeadLetter letter) {
+void record(System& system, DeadLetter letter, const Error& reason) {
   // Nothing is lost with these, because replicators repair their differences.
   if (letter.receiver.ends_with("/" + std::string(names::kReplicator))) return;
-  letter.reason = errors::in_one_line(letter.reason);
+  letter.reason = errors::in_one_line(reason.message());
+  letter.code = reason.code();
   if (const Logger& log = system.options.logger; log.enabled(LogLevel::info)) {
     // The address of an actor on another node says which node that is.
     const auto text_of = [own = system.address_prefix()](const std::string& address) {
@@ -159,18 +160,17 @@ bool is_exempt(const MessageType& type) {
          type.name == kDeliveryCommand;
 }
 
-void dead_letter(Cell& cell, Envelope* message, std::string_view reason) {
+void dead_letter(Cell& cell, Envelope* message, const Error& reason) {
   dead_letter(*cell.system, path_of(cell), message, reason);
 }
 
-void dead_letter(System& system, std::string receiver, Envelope* message, std::string_view reason,
+void dead_letter(System& system, std::string receiver, Envelope* message, const Error& reason,
                  Refused then) {
   if (origin_kind(message->origin) == OriginKind::slot)
-    complete_with_error(
-        message->origin,
-        Error(reason.starts_with(error_text(ErrorCode::unhandled)) ? ErrorCode::unhandled
-              : system.running()                                   ? ErrorCode::dead
-                                 : ErrorCode::system_shutting_down));
+    complete_with_error(message->origin,
+                        Error(reason.code() == ErrorCode::unhandled ? ErrorCode::unhandled
+                              : system.running()                    ? ErrorCode::dead
+                                                 : ErrorCode::system_shutting_down));
   if (is_exempt(*message->type)) return delete_envelope(message);
   const Pid sender = sender_of(message->origin);
   if (message->type == &message_type<WatchGrain>()) fail_grain_lookup(sender, receiver);
@@ -185,12 +185,11 @@ void dead_letter(System& system, std::string receiver, Envelope* message, std::s
   if (is_too_large(system, *kept)) kept = std::make_shared<Message>(Message::make<NoMessage>());
   letter.message = std::move(kept);
   letter.send_time = system.clock.wall();
-  letter.reason = reason;
-  record(system, std::move(letter));
+  record(system, std::move(letter), reason);
 }
 
 void dead_letter(System& system, std::string_view sender, std::string_view receiver,
-                 std::string_view type, std::string_view reason) {
+                 std::string_view type, const Error& reason) {
   // The second is its name on the wire (remote/internal/payloads.cc).
   if (type == message_type<WakeUp>().name || type == "goakt::WakeUp") return;
   DeadLetter letter;
@@ -199,8 +198,7 @@ void dead_letter(System& system, std::string_view sender, std::string_view recei
   letter.message = std::make_shared<Message>(Message::make<NoMessage>());
   letter.type = type;
   letter.send_time = system.clock.wall();
-  letter.reason = reason;
-  record(system, std::move(letter));
+  record(system, std::move(letter), reason);
 }
 
 bool would_be_replayable(const System& system, const Envelope& tell) {

@@ -67,18 +67,19 @@ bool is_exempt(const MessageType& type);
 
 // The reason of the dead letter that reports an ask without a reply in time. Its message was
 // delivered.
-inline constexpr std::string_view kNoReplyInTime =
-    "request timed out; the actor may still handle the message";
+inline Error no_reply_in_time() {
+  return {ErrorCode::request_timeout, "request timed out; the actor may still handle the message"};
+}
 
 // Makes a dead letter of a message that the actor will not handle, and completes its ask with an
 // error. Takes ownership.
-void dead_letter(Cell& cell, Envelope* message, std::string_view reason);
+void dead_letter(Cell& cell, Envelope* message, const Error& reason);
 // As above, for a receiver that may not exist.
-void dead_letter(System& system, std::string receiver, Envelope* message, std::string_view reason,
+void dead_letter(System& system, std::string receiver, Envelope* message, const Error& reason,
                  Refused then = Refused::dead_letter);
 // Records a dead letter whose message no longer exists, for example of an ask that timed out.
 void dead_letter(System& system, std::string_view sender, std::string_view receiver,
-                 std::string_view type, std::string_view reason);
+                 std::string_view type, const Error& reason);
 
 // Returns true if the dead letter of this tell would keep it in a form that can be sent again.
 bool would_be_replayable(const System& system, const Envelope& tell);

@@ -21,7 +21,7 @@ Status refuse(const Pid& to, Envelope* message, Error error, Refused then) {
   System& system = *PidAccess::cell(to)->system;
   if (then != Refused::destroyed || error.code() == ErrorCode::system_shutting_down) {
     fail_ask(*message, error.clone());
-    dead_letter(system, to.path(), message, error.message(), then);
+    dead_letter(system, to.path(), message, error, then);
   } else {
     delete_envelope(message);
   }
@@ -146,7 +146,7 @@ void deliver_by_name(System& system, std::string_view name, Message message) {
     deliver_or_dead_letter(system, *to, message.release());
   else
     sent = unexpected(std::move(to).error());
-  if (!sent) dead_letter(system, path_of(system, name), message.release(), sent.error().message());
+  if (!sent) dead_letter(system, path_of(system, name), message.release(), sent.error());
 }
 
 Status deliver_early_now(const Pid& to, Message& message) {
@@ -222,7 +222,7 @@ void deliver_or_dead_letter(System& system, const Pid& to, Envelope* message) {
     return;
   }
   fail_ask(*message, Error(ErrorCode::undefined_actor));
-  dead_letter(system, path_of(*system.no_sender), message, error_text(ErrorCode::undefined_actor));
+  dead_letter(system, path_of(*system.no_sender), message, Error(ErrorCode::undefined_actor));
 }
 
 void deliver_held(System& system, const Pid& to, Message message) {
@@ -257,7 +257,7 @@ bool deliver_if_room_or_dead_letter(System& system, const Pid& to, Message& mess
   else
     deliver_or_dead_letter(system, to, message.release());
   if (sent) return *sent;
-  if (message) dead_letter(system, to.path(), message.release(), sent.error().message());
+  if (message) dead_letter(system, to.path(), message.release(), sent.error());
   return true;
 }
 

@@ -98,8 +98,8 @@ void retire(Cell& cell, CellExtension& x) {
   if (x.admission == nullptr || !x.admission->shares_queue()) x.queue.reset();
 }
 
-std::string_view drain_reason(const System& system) {
-  return error_text(system.running() ? ErrorCode::dead : ErrorCode::system_shutting_down);
+Error drain_reason(const System& system) {
+  return Error(system.running() ? ErrorCode::dead : ErrorCode::system_shutting_down);
 }
 
 // Refuses further messages, makes dead letters of those that wait, and destroys the object.
@@ -271,7 +271,7 @@ void end_forwarder(Cell& cell) {
 void discard_unstopped(Cell& cell) {
   close_control(cell);
   std::int64_t count;
-  drain_to_dead_letters(cell, cell.inbox.close(count), error_text(ErrorCode::dead));
+  drain_to_dead_letters(cell, cell.inbox.close(count), Error(ErrorCode::dead));
   delete_object(cell);
   delete cell.extension.exchange(nullptr);
 }

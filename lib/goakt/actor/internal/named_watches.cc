@@ -57,7 +57,7 @@ void NamedWatches::look_up(Cell& cell, const Ref& target, std::uint64_t lookup) 
       // The actor may be alive, so operators should see why it counts as ended.
       if (!actor && !actor.error().is(ErrorCode::actor_not_found))
         dead_letter(system, watcher.path(), path_of(system, target), message_type<NoMessage>().name,
-                    actor.error().message());
+                    actor.error());
       report(actor ? *actor : Pid());
     };
     if (system.hooks.names) return system.hooks.names->find_async(*name, done);
@@ -67,7 +67,8 @@ void NamedWatches::look_up(Cell& cell, const Ref& target, std::uint64_t lookup) 
   if (target.grain()->has_datacenter()) {
     dead_letter(system, pid_of(cell).path(), path_of(system, target),
                 message_type<NoMessage>().name,
-                "a grain cannot be watched by an id that names a datacenter");
+                Error(ErrorCode::invalid_argument,
+                      "a grain cannot be watched by an id that names a datacenter"));
     return report(Pid());
   }
   Message question = Message::make<WatchGrain>();

@@ -202,7 +202,7 @@ bool drop_if_held_off(Cell& cell, Envelope* message) {
   const auto refusal = apply_quarantine(cell, *message);
   if (!refusal) return false;
   fail_ask(*message, refusal->clone());
-  dead_letter(cell, message, refusal->message());
+  dead_letter(cell, message, *refusal);
   return true;
 }
 
@@ -214,7 +214,7 @@ void handle_timer(Cell& cell, ReceiveContext& ctx, Envelope& fired) {
   if (!message) return;
   if (filters_messages(cell))
     if (const auto refusal = apply_quarantine(cell, *message.get()))
-      return dead_letter(cell, message.release(), refusal->message());
+      return dead_letter(cell, message.release(), *refusal);
   note_handling(&message.type());
   // From here on it is as if the actor had received this message.
   delete_envelope(std::exchange(Access::envelope(ctx), message.release()));
@@ -667,7 +667,7 @@ void conclude(Cell& cell, ReceiveContext& ctx) {
     if ((Access::outcome(ctx) & Access::kAnswered) == 0)
       fail_ask(*message, Error(ErrorCode::no_reply));
     if (GOAKT_UNLIKELY(Access::rejection(ctx) != nullptr))
-      dead_letter(cell, message, std::exchange(Access::rejection(ctx), nullptr)->message());
+      dead_letter(cell, message, *std::exchange(Access::rejection(ctx), nullptr));
     else
       delete_envelope(message);
   }
@@ -680,9 +680,8 @@ void enqueue_received(Cell& cell, Envelope* first, Envelope* last, std::int64_t 
 }
 
 void undeliverable(Cell& cell, Envelope* message) {
-  dead_letter(
-      cell, message,
-      error_text(cell.system->running() ? ErrorCode::dead : ErrorCode::system_shutting_down));
+  dead_letter(cell, message,
+              Error(cell.system->running() ? ErrorCode::dead : ErrorCode::system_shutting_down));
 }
 
 void prepend_local(Cell& cell, Envelope* first, Envelope* last, std::int64_t count) {
@@ -769,7 +768,7 @@ bool has_waiting(const Cell& cell) {
   return x->queue->size() != 0;
 }
 
-void drain_to_dead_letters(Cell& cell, Envelope* closed_inbox, std::string_view reason) {
+void drain_to_dead_letters(Cell& cell, Envelope* closed_inbox, const Error& reason) {
   // A handler has seen what it has stashed, so those asks must not pass for undelivered ones.
   if (CellExtension* const extension = extension_or_null(cell))
     while (Envelope* const message = extension->stash.pop_front()) {

@@ -97,7 +97,7 @@ inline void enqueue_received(Cell& cell, Envelope* message) {
 }
 
 // Makes dead letters of all messages in the mailbox and the stash, and of the chain `closed_inbox`.
-void drain_to_dead_letters(Cell& cell, Envelope* closed_inbox, std::string_view reason);
+void drain_to_dead_letters(Cell& cell, Envelope* closed_inbox, const Error& reason);
 // The same, but passes them to `take`, which gets their ownership.
 void drain_mailbox(Cell& cell, Envelope* closed_inbox, const std::function<void(Envelope*)>& take);
 

@@ -183,7 +183,7 @@ void discard_cell(Cell& cell) {
   }
   std::int64_t count;
   close_admission(cell);
-  drain_to_dead_letters(cell, cell.inbox.close(count), error_text(ErrorCode::dead));
+  drain_to_dead_letters(cell, cell.inbox.close(count), Error(ErrorCode::dead));
   close_control(cell);
   delete_object(cell);
   cell.flags.store(0, std::memory_order_release);

@@ -171,7 +171,7 @@ bool set_tells_aside(Cell& cell, const Error& error) {
     if (message == nullptr) break;
     if (origin_kind(message->origin) == OriginKind::slot) {
       fail_ask(*message, error.clone());
-      dead_letter(cell, message, error.message());
+      dead_letter(cell, message, error);
     } else {
       aside.push_back(message);
     }

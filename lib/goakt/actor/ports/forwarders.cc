@@ -33,7 +33,7 @@ class Forwarder final : public Actor {
   ~Forwarder() override {
     if (!next_) return;
     forwarders_of(*cell_.system).note_kept(false);
-    dead_letter(cell_, next_.release(), error_text(ErrorCode::dead));
+    dead_letter(cell_, next_.release(), Error(ErrorCode::dead));
   }
 
   static Forwarder& of(const Cell& cell) { return *static_cast<Forwarder*>(cell.actor); }

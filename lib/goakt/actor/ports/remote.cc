@@ -154,7 +154,7 @@ void RemoteAccess::forward(const RemoteActor& to, Message message, bool was_held
 
 void RemoteAccess::reject(std::string to, Message message, const Error& error) const {
   internal::fail_ask(*message.get(), error.clone());
-  internal::dead_letter(system_, std::move(to), message.release(), error.message());
+  internal::dead_letter(system_, std::move(to), message.release(), error);
 }
 
 crdt::internal::Replica& RemoteAccess::replica(
@@ -172,7 +172,7 @@ Error RemoteAccess::report_timeout(RefView to, std::string_view type, Duration t
 }
 
 void RemoteAccess::record_dead_letter(std::string_view sender, std::string_view receiver,
-                                      std::string_view type, std::string_view reason) const {
+                                      std::string_view type, const Error& reason) const {
   const std::string no_sender = sender.empty() ? internal::path_of(*system_.no_sender) : "";
   internal::dead_letter(system_, sender.empty() ? no_sender : sender, receiver, type, reason);
 }

@@ -219,7 +219,7 @@ class GOAKT_INTERNAL_API RemoteAccess {
 
   // Records a dead letter for a message of that type that no longer exists.
   void record_dead_letter(std::string_view sender, std::string_view receiver, std::string_view type,
-                          std::string_view reason) const;
+                          const Error& reason) const;
   // Records the dead letter of an ask that has timed out, as the ask of a thread does, and returns
   // the error that describes its receiver.
   Error report_timeout(RefView to, std::string_view type, Duration timeout) const;

@@ -127,7 +127,7 @@ Status route_or_dead_letter(System& system, RemoteRoute& route, const Address& t
   if (sent) return sent;
   if (origin_kind(origin) == OriginKind::slot) complete_with_error(origin, sent.error().clone());
   dead_letter(system, sender ? sender.path() : path_of(*system.no_sender), to.text(), type.name,
-              sent.error().message());
+              sent.error());
   return sent;
 }
 
@@ -152,7 +152,7 @@ Status Remotes::deliver(const Pid& to, Envelope* message, Refused then) {
       delete_envelope(message);
     } else {
       fail_ask(*message, Error(ErrorCode::dead));
-      dead_letter(system_, to.path(), message, error_text(ErrorCode::dead), then);
+      dead_letter(system_, to.path(), message, Error(ErrorCode::dead), then);
     }
     return fail(ErrorCode::dead);
   }

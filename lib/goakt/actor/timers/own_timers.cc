@@ -34,8 +34,8 @@ bool is_waiting_one_shot(const OwnTimer& timer) {
 }
 
 void report_dropped_timer(Cell& cell, OwnTimer& timer) {
-  const std::string reason =
-      "the grain was deactivated before its timer \"" + timer.reference + '"';
+  const Error reason(ErrorCode::request_canceled,
+                     "the grain was deactivated before its timer \"" + timer.reference + '"');
   if (timer.message) return dead_letter(cell, timer.message.release(), reason);
   const std::string path = path_of(cell);
   dead_letter(*cell.system, path, path, timer.type, reason);

@@ -192,7 +192,7 @@ void ReceiveContext::publish_message(std::string_view topic, Message message,
   const Status published = topics_of(runtime).publish(self_, topic, std::move(message), options);
   if (!published)
     internal::dead_letter(runtime, self_.path(), path_of(topics_of(runtime).actor()), type,
-                          published.error().message());
+                          published.error());
 }
 
 Status ActorSystem::publish_message(std::string_view topic, Message message,

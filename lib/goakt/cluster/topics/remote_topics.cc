@@ -72,7 +72,8 @@ void RemoteTopics::publish(const Publication& publication, const Pid& topic_acto
   if (!payload)
     return runtime.record_dead_letter(
         publication.publisher, topic_actor.path(), published.type_name(),
-        payload.error().message() + ": only the subscribers on this node get it");
+        Error(payload.error().code(),
+              payload.error().message() + ": only the subscribers on this node get it"));
   TopicMessage message;
   message.set_id(publication.id.empty() ? Uuid::random().to_string() : std::string(publication.id));
   message.set_topic(std::string(publication.topic));
@@ -83,7 +84,7 @@ void RemoteTopics::publish(const Publication& publication, const Pid& topic_acto
     auto sent = with_context_of(published.get()->context, Message::of(message));
     if (const Status status = peer.topic_actor.tell_from(topic_actor, std::move(sent)); !status)
       runtime.record_dead_letter(topic_actor.path(), peer.topic_actor.path(), published.type_name(),
-                                 status.error().message());
+                                 status.error());
   }
 }
 

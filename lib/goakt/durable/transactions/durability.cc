@@ -505,7 +505,7 @@ bool Durability::end_message(ReceiveContext& ctx) {
       gate_.hold(Reply{origin, fail(ErrorCode::no_reply)});
   } else if (!handling.due) {
     gate_.hold(OutputGate::Handled{std::move(message),
-                                   rejection ? std::optional(rejection->message()) : std::nullopt});
+                                   rejection ? std::optional(rejection->clone()) : std::nullopt});
   }
   budget_.charge(handling.caller, changes);
   end_step(std::move(changes));

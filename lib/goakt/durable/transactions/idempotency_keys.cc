@@ -112,7 +112,7 @@ bool replay_result(Message message, Result<KeyUse> use, OutputGate& gate) {
   if (result || result.error().code() == ErrorCode::no_reply ||
       result.error().code() == ErrorCode::invalid_response)
     return false;
-  gate.hold(OutputGate::Handled{std::move(message), result.error().message()});
+  gate.hold(OutputGate::Handled{std::move(message), result.error().clone()});
   return true;
 }
 

@@ -47,14 +47,12 @@ struct Discard {
 
   void operator()(OutputGate::Parcel& parcel) {
     if (parcel.is_handled_tell)
-      dead_letter(cell, parcel.message.release(), error.message());
+      dead_letter(cell, parcel.message.release(), error);
     else
       fail_ask(*parcel.message.get(), std::move(error));
   }
 
-  void operator()(OutputGate::Handled& tell) {
-    dead_letter(cell, tell.message.release(), error.message());
-  }
+  void operator()(OutputGate::Handled& tell) { dead_letter(cell, tell.message.release(), error); }
 
   void operator()(Dispatch& dispatch) { fail_ask(*dispatch.message.get(), std::move(error)); }
 

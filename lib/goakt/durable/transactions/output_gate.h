@@ -30,7 +30,7 @@ class OutputGate {
   // transaction fails.
   struct Handled {
     Message message;
-    std::optional<std::string> rejection;
+    std::optional<Error> rejection;
   };
 
   // A message that a durable grain has sent or forwarded, and that is held back until the grain's

@@ -3,6 +3,7 @@
 #include "goakt/actor/message/context.h"
 #include "goakt/actor/message/deterministic_bytes.h"
 #include "goakt/actor/messages.h"
+#include "goakt/base/errors.h"
 #include "goakt/base/formats/msgpack.h"
 #include "goakt/base/formats/utf8.h"
 #include "goakt/base/handler_error.h"
@@ -15,8 +16,9 @@
 #include <vector>
 
 // The stored form is a MessagePack array: the digest, the type and the bytes of a reply, and an
-// array with the code, type, message and hint of an error and of each of its causes. The reply Ack
-// has an empty type. A pending reply has a fifth element: its deadline, in nanoseconds since 1970.
+// array with the code, type, message and hint of an error and of each of its causes, and then a 1
+// if it is the error of a handler, or else a 0. The reply Ack has an empty type. A pending reply
+// has a fifth element: its deadline, in nanoseconds since 1970.
 // Connection::erase_replies leaves no bytes at all.
 
 namespace goakt::internal {
@@ -32,6 +34,7 @@ constexpr std::string_view kReplayType = "goakt::Replay";
 
 std::string encode_fields(std::uint64_t digest, std::string_view type, std::string_view bytes,
                           const Error* error, std::optional<WallTime> deadline = {}) {
+  const bool is_of_handler = error != nullptr && is_handler_error(*error);
   std::vector<const Error*> chain;
   for (; error != nullptr && chain.size() < kMaxStoredErrors; error = error->cause())
     chain.push_back(error);
@@ -41,7 +44,7 @@ std::string encode_fields(std::uint64_t digest, std::string_view type, std::stri
   writer.number(digest);
   writer.raw(type);
   writer.raw(bytes);
-  writer.array(static_cast<std::uint32_t>(4 * chain.size()));
+  writer.array(static_cast<std::uint32_t>(chain.empty() ? 0 : 4 * chain.size() + 1));
   for (const Error* link : chain) {
     std::string text = link->message();  // ends with a line break and the message of its cause
     if (link != chain.back()) text.resize(text.size() - link->cause()->message().size() - 1);
@@ -50,6 +53,7 @@ std::string encode_fields(std::uint64_t digest, std::string_view type, std::stri
     writer.raw(text);
     writer.raw(link->hint());
   }
+  if (!chain.empty()) writer.number(std::uint64_t{is_of_handler ? 1U : 0U});
   if (deadline) writer.number(static_cast<std::uint64_t>(deadline->time_since_epoch().count()));
   return stored;
 }
@@ -120,6 +124,13 @@ Result<Message> read_result(msgpack::Reader& reader) {
   Error error = next_error(reader);
   for (std::uint64_t i = 1; i < std::min(errors.number / 4, kMaxStoredErrors); ++i)
     error = std::move(error).and_also(next_error(reader));
+  // Releases before 4.0 have stored the mark only in the hint.
+  bool is_of_handler = error.hint().ends_with(kHandlerHint);
+  if (errors.number % 4 != 0) {
+    GOAKT_TRY(const msgpack::Token mark, next_field(reader, msgpack::Type::positive));
+    is_of_handler = mark.number != 0;
+  }
+  if (is_of_handler) error = ErrorTags::add(std::move(error), ErrorTag::of_handler);
   return unexpected(std::move(error));
 }
 

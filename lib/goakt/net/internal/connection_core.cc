@@ -1,5 +1,6 @@
 #include "goakt/net/internal/connection_core.h"
 
+#include "goakt/base/errors.h"
 #include "goakt/net/own_ports.h"
 #include "goakt/net/tls.h"
 
@@ -150,9 +151,11 @@ void ConnectionCore::handshake() {
     return end_writing();
   }
   if (result.state == IoState::failed || result.state == IoState::end) {
-    return fail_with(result.state == IoState::failed
-                         ? std::move(result.error)
-                         : Error(ErrorCode::connection_lost, std::string(kClosedInHandshake)));
+    return fail_with(
+        result.state == IoState::failed
+            ? std::move(result.error)
+            : ErrorTags::add(Error(ErrorCode::connection_lost, "closed during the TLS handshake"),
+                             ErrorTag::closed_in_handshake));
   }
   if (result.state != IoState::done) {
     read_waits_for_ = wait_for_state(result.state);
@@ -420,10 +423,11 @@ void ConnectionCore::on_timer() {
   const auto has_passed = [this](const auto& deadline) { return deadline && now_ >= *deadline; };
   if (has_passed(phase_deadline_)) {
     if (phase_ == Phase::lingering) return finish({});
+    if (phase_ == Phase::handshaking)
+      return fail_with(ErrorTags::add(Error(ErrorCode::request_timeout, "TLS handshake timed out"),
+                                      ErrorTag::handshake_timed_out));
     return fail_with(
-        Error(ErrorCode::request_timeout, phase_ == Phase::handshaking
-                                              ? std::string(kHandshakeTimedOut)
-                                              : "unsent bytes remain after the close timeout"));
+        Error(ErrorCode::request_timeout, "unsent bytes remain after the close timeout"));
   }
   if (has_passed(write_deadline_))
     return fail_with(Error(ErrorCode::request_timeout, "the peer has stopped reading"));

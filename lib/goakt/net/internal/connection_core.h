@@ -18,11 +18,6 @@
 
 namespace goakt::net::internal {
 
-// The error of a connection that the peer has closed without a complaint, as a probe of the port
-// does.
-inline constexpr std::string_view kClosedInHandshake = "closed during the TLS handshake";
-inline constexpr std::string_view kHandshakeTimedOut = "TLS handshake timed out";
-
 // The implementation of a Connection, as a state machine. Only the method turn() advances it, and
 // turn() runs when the socket is ready, when a deadline has passed, or after the user has called a
 // method. The callbacks of the ConnectionHandler therefore never nest. Call all methods, including

@@ -1,5 +1,7 @@
 #include "goakt/net/internal/socket.h"
 
+#include "goakt/base/errors.h"
+
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
@@ -167,7 +169,10 @@ Error system_error(int error, std::string_view doing, const Endpoint& endpoint) 
                          : error == EADDRNOTAVAIL             ? ErrorCode::invalid_argument
                          : error == EMFILE || error == ENFILE ? ErrorCode::internal
                                                               : ErrorCode::unreachable;
-  return Error(code, std::string(doing) + " " + endpoint.to_string() + ": " + std::strerror(error));
+  Error failure(code,
+                std::string(doing) + " " + endpoint.to_string() + ": " + std::strerror(error));
+  if (error != ECONNREFUSED) return failure;
+  return ErrorTags::add(std::move(failure), ErrorTag::connection_refused);
 }
 
 }  // namespace goakt::net::internal

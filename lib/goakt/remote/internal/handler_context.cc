@@ -27,7 +27,7 @@ class NoRoute final : public RemoteRoute {
   Status deliver(const Address& to, Envelope* message) override {
     const Message owned(message);
     runtime_.record_dead_letter({}, to.text(), owned.type_name(),
-                                error_text(ErrorCode::remoting_disabled));
+                                Error(ErrorCode::remoting_disabled));
     return fail(ErrorCode::remoting_disabled);
   }
 

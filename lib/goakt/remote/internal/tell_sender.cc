@@ -394,7 +394,7 @@ void TellSender::dead_letter(const TellFrame& frame, const Error& why) {
     cause = Error(ErrorCode::system_shutting_down,
                   "the node of the receiver is shutting down, or has not started");
   if (MutexLock lock(mutex_); is_draining_) cause = Error(ErrorCode::system_shutting_down);
-  const std::string reason = errors::remote_send_failure(std::move(cause)).message();
+  const Error reason = errors::remote_send_failure(std::move(cause));
   const wire::Batch batch = messages_of(frame);
   for (const wire::RemoteMessage& message : batch.messages)
     if (const auto named = wire::read_named(message.payload))  // skips messages of the runtime

@@ -1,5 +1,6 @@
 #include "goakt/remote/wire/remote_error.h"
 
+#include "goakt/base/errors.h"
 #include "goakt/base/formats/utf8.h"
 #include "goakt/remote/wire/frame.h"
 
@@ -110,6 +111,7 @@ ErrorCode code_of_name(std::string_view name) {
 Error from_link(const ErrorLink& link) {
   Error error = link.code == ErrorCode::user ? Error::user(link.type_name, link.message)
                                              : Error(link.code, link.message);
+  if (link.is_of_handler) error = ErrorTags::add(std::move(error), ErrorTag::of_handler);
   return std::move(error).with_hint(link.hint);
 }
 
@@ -138,7 +140,7 @@ RemoteError to_remote_whole(const Error& error) {
   for (const Error* next = &error; next != nullptr;) {
     ErrorLink link{next->code(), next->message(),
                    std::string(next->code() == ErrorCode::user ? next->type_name() : ""),
-                   std::string(next->hint())};
+                   std::string(next->hint()), ErrorTags::has(*next, ErrorTag::of_handler)};
     // The last link keeps the messages of the errors beyond the limit.
     next = remote.chain.size() + 1 < kMaxLinks ? next->cause() : nullptr;
     if (next != nullptr) link.message.resize(link.message.size() - next->message().size() - 1);
@@ -182,6 +184,7 @@ Status append_error(Buffer& out, const RemoteError& error) {
     added.set_message(link.message);
     added.set_type_name(link.type_name);
     added.set_hint(link.hint);
+    added.set_is_of_handler(link.is_of_handler);
   }
   return append_frame(out, message);
 }
@@ -194,8 +197,8 @@ Result<RemoteError> parse_error(std::string_view body) {
     return fail(ErrorCode::invalid_response);
   RemoteError error{static_cast<RemoteCode>(message.code()), message.message()};
   for (const internalpb::ErrorLink& link : message.chain())
-    error.chain.push_back(
-        {code_of_name(link.code()), link.message(), link.type_name(), link.hint()});
+    error.chain.push_back({code_of_name(link.code()), link.message(), link.type_name(), link.hint(),
+                           link.is_of_handler()});
   return error;
 }
 

@@ -35,6 +35,7 @@ struct ErrorLink {
   std::string message;
   std::string type_name;  // of a user error
   std::string hint;
+  bool is_of_handler = false;
 
   friend bool operator==(const ErrorLink&, const ErrorLink&) = default;
 };

@@ -70,9 +70,9 @@ Task<Result<std::optional<U>>> call_with_retries(ReceiveContext& ctx, F& functio
       if (verdict == OnError::Verdict::retry) continue;
       if (verdict == OnError::Verdict::skip) {
         if constexpr (MessageValue<T>)
-          report_dropped(ctx, internal::to_message(std::move(element)), result.error().message());
+          report_dropped(ctx, internal::to_message(std::move(element)), result.error());
         else
-          report_dropped(ctx, pretty_name<T>(), result.error().message());
+          report_dropped(ctx, pretty_name<T>(), result.error());
         co_return std::optional<U>();
       }
     }

@@ -43,13 +43,13 @@ StreamCounters* stream_counters_of(ReceiveContext& ctx) {
   return receive != nullptr ? receive->counters : nullptr;
 }
 
-void report_dropped(ReceiveContext& ctx, std::string_view type, std::string_view reason) {
+void report_dropped(ReceiveContext& ctx, std::string_view type, const Error& reason) {
   count_in_stream(ctx, &StreamCounters::dropped);
   const std::string path = ctx.self().path();
   dead_letter(System::of(ctx.system()), path, path, type, reason);
 }
 
-void report_dropped(ReceiveContext& ctx, Message element, std::string_view reason) {
+void report_dropped(ReceiveContext& ctx, Message element, const Error& reason) {
   count_in_stream(ctx, &StreamCounters::dropped);
   element.get()->origin = origin_of_actor(ctx.self());
   dead_letter(*PidAccess::cell(ctx.self()), element.release(), reason);

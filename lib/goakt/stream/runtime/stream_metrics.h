@@ -44,9 +44,9 @@ GOAKT_API StreamCounters& count_as_stream(ReceiveContext& ctx, std::string_view 
 GOAKT_API StreamCounters* stream_counters_of(ReceiveContext& ctx);
 
 // Records an element that a stream has dropped as a dead letter, and counts it.
-GOAKT_API void report_dropped(ReceiveContext& ctx, std::string_view type, std::string_view reason);
+GOAKT_API void report_dropped(ReceiveContext& ctx, std::string_view type, const Error& reason);
 // As above, and the dead letter keeps the element.
-GOAKT_API void report_dropped(ReceiveContext& ctx, Message element, std::string_view reason);
+GOAKT_API void report_dropped(ReceiveContext& ctx, Message element, const Error& reason);
 // Counts an error that an operator handles.
 GOAKT_API void count_stream_error(ReceiveContext& ctx);
 

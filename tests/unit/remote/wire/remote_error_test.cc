@@ -1,6 +1,7 @@
 #include "goakt/remote/wire/remote_error.h"
 
 #include "goakt/base/errors.h"
+#include "goakt/base/handler_error.h"
 #include "goakt/remote/wire/frame.h"
 
 #include <doctest/doctest.h>
@@ -109,6 +110,13 @@ TEST_CASE("every error code arrives as itself") {
     CHECK(restored.message() == error.message());
     CHECK(restored.type_name() == error.type_name());
   }
+}
+
+TEST_CASE("the mark of a handler's error reaches another node, and no hint can imitate it") {
+  const Error marked = mark_handler_error(Error(ErrorCode::dead)).with_hint("another hint");
+  CHECK(is_handler_error(from_remote(*sent(to_remote_whole(marked.clone())))));
+  const Error plain = Error(ErrorCode::dead).with_hint(std::string(kHandlerHint));
+  CHECK_FALSE(is_handler_error(from_remote(*sent(to_remote_whole(plain)))));
 }
 
 TEST_CASE("a long chain of errors keeps its message, and a longer one from a peer is refused") {

@@ -78,7 +78,7 @@ class TellBatchDelivery {
       if (congested == stream.returned.end()) {
         if (Message waiting; deliver(message, batch.headers_of(message), waiting)) continue;
         if (at_limit(Limit::parked_tells, stream.returned.size() >= kMaxCongestedReceivers)) {
-          record_dead_letter(message, error_text(ErrorCode::mailbox_full));
+          record_dead_letter(message, Error(ErrorCode::mailbox_full));
           continue;
         }
         congested = stream.returned.try_emplace(std::string(message.receiver)).first;
@@ -172,11 +172,12 @@ class TellBatchDelivery {
     node_.runtime.options().logger.warn(
         "cannot decode a message from another node",
         {{"receiver", remote.receiver}, {"sender", remote.sender}, {"reason", why.message()}});
-    record_dead_letter(remote, "invalid message: this node cannot decode it");
+    record_dead_letter(
+        remote, Error(ErrorCode::invalid_message, "invalid message: this node cannot decode it"));
     return true;
   }
 
-  void record_dead_letter(const wire::RemoteMessage& remote, std::string_view reason) {
+  void record_dead_letter(const wire::RemoteMessage& remote, const Error& reason) {
     if (const auto named = wire::read_named(remote.payload);
         named && Address::parse(remote.receiver))
       node_.runtime.record_dead_letter(remote.sender, remote.receiver, named->type_name, reason);

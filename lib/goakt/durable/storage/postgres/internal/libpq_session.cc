@@ -3,6 +3,7 @@
 #include "goakt/base/assert.h"
 #include "goakt/base/async/completion.h"
 #include "goakt/base/async/thread.h"
+#include "goakt/base/errors.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/random.h"
 #include "goakt/base/thread_role.h"
@@ -150,6 +151,18 @@ bool confirms_preparation(const PGresult* result) {
          *PQcmdStatus(const_cast<PGresult*>(result)) == '\0';
 }
 
+tl::unexpected<Error> with_tag_of(const PGresult* response, tl::unexpected<Error> failed) {
+  constexpr std::pair<std::string_view, ErrorTag> kTags[] = {
+      {"42501", ErrorTag::sql_denied},
+      {"26000", ErrorTag::sql_unknown_statement},
+      {"55P03", ErrorTag::sql_lock_timeout},
+      {"55L02", ErrorTag::sql_locked_by_migration}};
+  for (const auto& [state, tag] : kTags)
+    if (field_of(response, PG_DIAG_SQLSTATE) == state)
+      return unexpected(ErrorTags::add(std::move(failed).value(), tag));
+  return failed;
+}
+
 // The details are left out, because they can quote the state of an actor.
 std::string describe(const PGresult* error) {
   const std::string state(field_of(error, PG_DIAG_SQLSTATE));
@@ -188,19 +201,19 @@ Result<std::vector<Target>> resolve_target(const Target& host, TimePoint deadlin
 }
 
 bool is_denied(const Error& error) {
-  return error.message().find("(SQLSTATE 42501)") != std::string::npos;
+  return ErrorTags::has(error, ErrorTag::sql_denied);
 }
 
 bool is_unknown_statement(const Error& error) {
-  return error.message().find("(SQLSTATE 26000)") != std::string::npos;
+  return ErrorTags::has(error, ErrorTag::sql_unknown_statement);
 }
 
 bool is_lock_timeout(const Error& error) {
-  return error.message().find("(SQLSTATE 55P03)") != std::string::npos;
+  return ErrorTags::has(error, ErrorTag::sql_lock_timeout);
 }
 
 bool is_locked_by_migration(const Error& error) {
-  return error.message().find("(SQLSTATE 55L02)") != std::string::npos;
+  return ErrorTags::has(error, ErrorTag::sql_locked_by_migration);
 }
 
 void Session::Finish::operator()(pg_conn* connection) const {
@@ -376,8 +389,8 @@ Result<Table> Session::receive(TimePoint deadline) {
   const bool lacks_lease = field_of(result.get(), PG_DIAG_SQLSTATE) == kLacksLease;
   if ((code == ErrorCode::state_unavailable && !lacks_lease) ||
       code == ErrorCode::state_outcome_unknown || !skip_to_end(deadline))
-    return close(code, describe(result.get()));
-  return failure(code, describe(result.get()));
+    return with_tag_of(result.get(), close(code, describe(result.get())));
+  return with_tag_of(result.get(), failure(code, describe(result.get())));
 }
 
 Status Session::receive_commit(TimePoint deadline) {

@@ -1,5 +1,6 @@
 #include "goakt/durable/storage/postgres/internal/migrations.h"
 
+#include "goakt/base/errors.h"
 #include "goakt/base/names.h"
 #include "goakt/durable/storage/postgres/internal/libpq_session.h"
 
@@ -78,10 +79,13 @@ class MigrationTransaction {
 
   tl::unexpected<Error> explain(const Error& error, const std::string& role) const {
     std::string message = error.message();
-    if (is_lock_timeout(error))
+    if (is_lock_timeout(error)) {
       message +=
           "; the migration waits for a table that another session uses, such as that of a backup";
-    else if (is_denied(error))
+      return unexpected(
+          ErrorTags::add(Error(error.code(), std::move(message)), ErrorTag::sql_lock_timeout));
+    }
+    if (is_denied(error))
       message +=
           "; the role " + role +
           in_schema(schema_, stored_version_ == 0
