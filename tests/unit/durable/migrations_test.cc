@@ -391,6 +391,21 @@ TEST_CASE("PostgreSQL: a check refuses an unsafe server also before the migratio
               "synchronous_commit = off");
 }
 
+TEST_CASE("PostgreSQL: an unsafe server gets neither a store nor a migration") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  SUBCASE("the database is empty") {}
+  SUBCASE("it has an old store") {
+    fill_as_1_2(store);
+  }
+  store.sql("ALTER DATABASE " + store.name + " SET synchronous_commit = off");
+  const std::string count = "SELECT count(*) FROM pg_class";
+  const std::string before = store.sql(count);
+  check_error(store.open(kPatient)->connect()->store_id(), ErrorCode::state_unavailable,
+              "synchronous_commit = off");
+  CHECK(store.sql(count) == before);
+}
+
 TEST_CASE("PostgreSQL: a check accepts a store of schema version 2") {
   if (!PostgresStore::is_installed()) return;
   PostgresStore store;

@@ -68,6 +68,7 @@ class MigrationTransaction {
     GOAKT_CHECK(execute(is_new                                  ? "migration.create_schema"
                         : stored_version_ < sql_.oldest_version ? "migration.exclude_old_nodes"
                                                                 : "migration.spare_old_nodes"));
+    GOAKT_CHECK(run_script(sql_.file("server_check.sql")));
     GOAKT_CHECK(migrator_.run_scripts(
         stored_version_, [this](std::string_view script) { return run_script(script); }));
     GOAKT_CHECK(run_script(function_definitions(sql_)));

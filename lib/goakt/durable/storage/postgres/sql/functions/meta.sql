@@ -6,17 +6,6 @@
 -- ticket, which may be 0, and that of a cluster's member then has the highest epoch that it has seen. A
 -- seventh text marks a read of a standby datacenter, which needs no ticket.
 
--- Returns why a commit on this server could be lost or is impossible, or NULL.
-CREATE FUNCTION server_problem() RETURNS text STABLE RETURN CASE
-  WHEN current_setting('transaction_read_only') = 'on' THEN 'the server is read-only'
-  WHEN current_setting('fsync') = 'off' THEN 'with fsync = off, a crash loses commits'
-  ELSE CASE current_setting('synchronous_commit')
-    WHEN 'off' THEN 'with synchronous_commit = off, a crash loses commits'
-    WHEN 'local' THEN CASE WHEN current_setting('synchronous_standby_names') <> ''
-      THEN 'with synchronous_commit = local, a failover loses commits' END
-  END
-END;
-
 -- Returns why the store does not admit a caller, or NULL.
 CREATE FUNCTION caller_problem(expected_store uuid, own_system text, own_version int) RETURNS text STABLE AS $$
   SELECT CASE
