@@ -81,9 +81,8 @@ trap finish EXIT
 trap 'exit 129' HUP
 trap 'exit 130' INT
 trap 'exit 143' TERM
-# An unfinished roll is recorded among the rules, as a cordon with this name.
-current_rules=$(goaktctl placement get -o yaml)
-if ! grep -Eq '^ +"?cluster roll"?:' <<<"$current_rules"; then
+rolled_node=$(goaktctl api /v1/cluster/roll --jq '.node // ""')
+if [[ -z $rolled_node ]]; then
   goaktctl placement apply -f "$rules" --dry-run
   check_cordons
 else

@@ -20,6 +20,14 @@ def cordons(node):
     return request(node, "GET", "/v1/placement-rules")[1]["cordons"]
 
 
+def progress(node):
+    return request(node, "GET", "/v1/cluster/roll")[1]
+
+
+def is_clean(node):
+    return cordons(node) == {} and "node" not in progress(node)
+
+
 def states(node):
     return {one["name"]: one["state"] for one in rows(node, "members")[0]}
 
@@ -40,11 +48,37 @@ def test_a_roll_restarts_each_node_and_keeps_snapshots_and_cordons(folder):
         assert (cordons(nodes[0]), states(nodes[2])["n2"]) == (before, "active"), "a dry run changes nothing"
 
         roll = cluster.roll()
-        cluster.restart_when_asked(roll, (2, 1, 0))
+        cluster.await_command(roll, 2)
+        assert (progress(nodes[1])["node"], cordons(nodes[0])) == ("n2", before), "the roll is not among the rules"
+        rules = request(nodes[0], "GET", "/v1/placement-rules")[1]
+        assert request(nodes[0], "PUT", "/v1/placement-rules", rules)[0] == 200
+        cluster.replace(2)
+        cluster.end_command()
+        cluster.restart_when_asked(roll, (1, 0))
         assert result_of(roll) == {"n0": "restarted", "n1": "restarted", "n2": "restarted"}
         assert cordons(nodes[0]) == before
         assert states(nodes[0]) == {"n0": "active", "n1": "cordoned", "n2": "active"}
         assert nodes[0].ctl("ask", "sum", "--int", "0") == '"42"\n'
+
+
+def test_the_progress_of_a_roll_changes_only_from_the_revision_that_was_read(folder):
+    position = {"node": "n0", "birthdate": "2026-01-01T00:00:00.000Z", "run": "first"}
+    with RolledCluster(folder, 1) as cluster:
+        node = cluster.launch(0).ready()
+
+        def change(method, query, body=None):
+            status, document = request(node, method, f"/v1/cluster/roll{query}", body)
+            return document["revision"] if status == 200 else document["code"]
+
+        assert progress(node) == {"kind": "Roll", "revision": 0}
+        assert change("PUT", "", position) == change("PUT", "?revision=0", {"node": "n0"}) == "invalid-argument"
+        first = change("PUT", "?revision=0", position)
+        assert change("PUT", "?revision=0", {**position, "run": "second"}) == change("DELETE", "?revision=0") == "version-mismatch"
+        assert progress(node).items() >= {**position, "revision": first}.items()
+        ended = change("DELETE", f"?revision={first}")
+        assert ended > first and progress(node) == {"kind": "Roll", "revision": ended}
+        assert change("PUT", "?revision=0", position) == "version-mismatch"
+        eventually("the audit log", lambda: {line["method"] for line in node.lines("request") if "/v1/cluster/roll" in line["path"]} >= {"PUT", "DELETE"})
 
 
 @pytest.mark.slow
@@ -61,14 +95,14 @@ def test_a_roll_stops_at_each_fault_and_can_be_continued(folder):
         roll = cluster.roll()
         refused(roll, 11, "n1 is drained")
         assert "goaktctl uncordon n1" in roll.errors()
-        assert cordons(nodes[0]) == {}
+        assert is_clean(nodes[0])
         nodes[0].ctl("uncordon", "n1")
         cluster.settled()
 
         bound = {"name": "bound", "kind": "demo.counter", "relocatable": False}
         create_actor(nodes[2], bound)
         refused(cluster.roll(), 4, "such as bound: it is not relocatable")
-        assert cordons(nodes[0]) == {}
+        assert is_clean(nodes[0])
         nodes[2].ctl("stop", "bound", "-y")
 
         create_actor(nodes[2], {"name": "pinned", "kind": "demo.counter"})
@@ -85,7 +119,7 @@ def test_a_roll_stops_at_each_fault_and_can_be_continued(folder):
         refused(cluster.roll(), 4, "such as late: it is not relocatable", at_first)
         nodes[2].ctl("stop", "late", "-y")
         nodes[0].ctl("cluster", "roll", "--cancel")
-        assert cordons(nodes[0]) == {}
+        assert is_clean(nodes[0])
 
         # A command that has failed may still act.
         failing = "echo {node} is down; exit 3"
@@ -95,12 +129,12 @@ def test_a_roll_stops_at_each_fault_and_can_be_continued(folder):
         refused(cluster.roll("--wait-timeout=100ms", command=failing), 8, "the timeout of that command", at_first)
         assert nodes[0].try_ctl("cluster", "roll", "--cancel").returncode == 4
         nodes[0].ctl("cluster", "roll", "--cancel", "--take-over")
-        assert cordons(nodes[0]) == {}
+        assert is_clean(nodes[0])
 
         # The record keeps the size of the cluster, and identifies the command.
         for flags in (["--members=4"], []):
             refused(cluster.roll("--wait-timeout=100ms", *flags, command=failing), 8, "only 3 of 4 members", at_first)
-        assert "is down" not in str(cordons(nodes[0]))
+        assert "is down" not in str(progress(nodes[0]))
         refused(cluster.roll(command="true {node}"), 4, "add --amend")
 
         # This fault shows only at the timeout. On a busy machine, a short one kills the command instead.
@@ -144,7 +178,7 @@ def test_a_roll_stops_at_each_fault_and_can_be_continued(folder):
         cluster.restart_when_asked(second, [0])
         assert set(result_of(second).values()) == {"restarted"}
         assert cluster.asked() == ["n2", "n1", "n0"]
-        assert cordons(nodes[0]) == {} and set(states(nodes[0]).values()) == {"active"}
+        assert is_clean(nodes[0]) and set(states(nodes[0]).values()) == {"active"}
 
 
 @pytest.mark.long
@@ -159,7 +193,7 @@ def test_a_cluster_of_one_is_rolled_only_by_force(folder):
         cluster.replace(0)
         cluster.end_command()
         assert result_of(roll) == {"n0": "restarted"}
-        assert cordons(cluster.started[0]) == {}
+        assert is_clean(cluster.started[0])
 
 
 def add_with_retries(cluster, grain, key):

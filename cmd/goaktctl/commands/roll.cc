@@ -288,7 +288,7 @@ class Roll {
   }
 
   OrFailure<> store(const std::optional<RollPosition>& next) {
-    return retry("the placement rules", [&] { return record_.store(next); });
+    return retry("the record of the roll", [&] { return record_.store(next); });
   }
 
   // -- The plan
@@ -624,7 +624,7 @@ std::vector<Command> roll_commands() {
       .noun = "cluster",
       .verb = "roll",
       .summary = "Drain and restart one node after the other, or continue an unfinished roll",
-      .http = "POST /v1/nodes/{node}/drain, PUT /v1/placement-rules",
+      .http = "POST /v1/nodes/{node}/drain, PUT /v1/cluster/roll",
       .examples = {"goaktctl cluster roll --exec 'ssh {node} systemctl restart goaktd'",
                    "goaktctl cluster roll --exec './deploy.sh {host}' --dry-run",
                    "goaktctl cluster roll --cancel"},

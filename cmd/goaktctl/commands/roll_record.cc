@@ -8,27 +8,25 @@ namespace goaktctl {
 
 namespace {
 
-constexpr std::string_view kRollCordon = "cluster roll";
+constexpr const char* kRollTarget = "/v1/cluster/roll";
 
-std::optional<RollPosition> roll_position_in(const Json& rules) {
-  const Json* const cordon = rules.find("cordons." + std::string(kRollCordon));
-  if (cordon == nullptr) return std::nullopt;
-  const Json fields = Json::parse(cordon->text("reason")).value_or(Json());
-  return RollPosition{fields.text("node"),
-                      fields.text("birthdate"),
-                      cordon->text("by"),
-                      static_cast<std::int64_t>(fields.count("commandDeadline").value_or(0)),
-                      fields.text("commandHash"),
-                      static_cast<std::size_t>(fields.count("members").value_or(0))};
+std::optional<RollPosition> roll_position_in(const Json& roll) {
+  if (roll.find("node") == nullptr) return std::nullopt;
+  return RollPosition{roll.text("node"),
+                      roll.text("birthdate"),
+                      roll.text("run"),
+                      static_cast<std::int64_t>(roll.count("commandDeadlineMs").value_or(0)),
+                      roll.text("commandHash"),
+                      static_cast<std::size_t>(roll.count("members").value_or(0))};
 }
 
-Json roll_cordon(const RollPosition& position) {
-  const Json fields = {{"node", position.node},
-                       {"birthdate", position.birthdate},
-                       {"commandDeadline", position.command_deadline},
-                       {"commandHash", position.command_hash},
-                       {"members", position.members}};
-  return {{"reason", fields.dump()}, {"by", position.run}};
+Json roll_body(const RollPosition& position) {
+  return {{"node", position.node},
+          {"birthdate", position.birthdate},
+          {"run", position.run},
+          {"commandDeadlineMs", position.command_deadline},
+          {"commandHash", position.command_hash},
+          {"members", position.members}};
 }
 
 tl::unexpected<goakt::admin::CallFailure> displaced_by(const std::optional<RollPosition>& found) {
@@ -53,42 +51,40 @@ tl::unexpected<goakt::admin::CallFailure> roll_failure(int exit, std::string_vie
   return tl::unexpected(std::move(failure));
 }
 
-OrFailure<Json> RollRecord::read_rules() {
-  auto rules = Session::parse(session_.client().get("/v1/placement-rules"));
-  if (!rules) return rules;
+OrFailure<std::optional<RollPosition>> RollRecord::read() {
+  const auto roll = Session::parse(session_.client().get(kRollTarget));
+  if (!roll) return tl::unexpected(roll.error());
   // A restarted node has only its own copy until it has found the other members.
-  const std::uint64_t revision = rules->count("revision").value_or(0);
+  const std::uint64_t revision = roll->count("revision").value_or(0);
   if (revision < revision_)
-    return roll_failure(Exit::not_applied, "stale-rules",
-                        "the endpoint has an old copy of the placement rules");
+    return roll_failure(Exit::not_applied, "stale-roll",
+                        "the endpoint has an old copy of the roll's progress");
   revision_ = revision;
-  return rules;
+  return roll_position_in(*roll);
 }
 
 OrFailure<> RollRecord::load() {
-  return read_rules().map([this](const Json& rules) { position_ = roll_position_in(rules); });
+  return read().map([this](const std::optional<RollPosition>& found) { position_ = found; });
 }
 
 OrFailure<> RollRecord::verify() {
-  const auto rules = read_rules();
-  if (!rules) return tl::unexpected(rules.error());
-  if (const auto found = roll_position_in(*rules); found != position_) return displaced_by(found);
+  const auto found = read();
+  if (!found) return tl::unexpected(found.error());
+  if (*found != position_) return displaced_by(*found);
   return {};
 }
 
 OrFailure<> RollRecord::store(const std::optional<RollPosition>& next) {
-  auto rules = read_rules();
-  if (!rules) return tl::unexpected(rules.error());
+  const auto found = read();
+  if (!found) return tl::unexpected(found.error());
   // An earlier attempt may have succeeded without a response.
-  if (const auto found = roll_position_in(*rules); found != next) {
-    if (found != position_) return displaced_by(found);
-    if (next)
-      (*rules)["cordons"].set(kRollCordon, roll_cordon(*next));
-    else
-      (*rules)["cordons"].erase(kRollCordon);
-    // The node refuses the document if its revision is stale, also with force.
-    const auto stored = Session::parse(session_.client().call(
-        {"PUT", "/v1/placement-rules?force=true", rules->dump(), "application/json", {}}));
+  if (*found != next) {
+    if (*found != position_) return displaced_by(*found);
+    const std::string target = std::string(kRollTarget) + "?revision=" + std::to_string(revision_);
+    const auto stored =
+        Session::parse(next ? session_.client().call(
+                                  {"PUT", target, roll_body(*next).dump(), "application/json", {}})
+                            : session_.client().call({"DELETE", target, "", "", {}}));
     if (!stored) return tl::unexpected(stored.error());
     revision_ = stored->count("revision").value_or(revision_);
   }

@@ -43,11 +43,6 @@ struct RollPosition {
 // Loads and stores the progress (RollPosition) of an unfinished rolling restart. The progress is
 // kept in the cluster, and every change is a compare-and-set, so two runs of goaktctl cannot both
 // advance it.
-//
-// The progress is stored in the cluster's placement rules, the document that lists the cordoned
-// nodes. It takes the form of a cordon for a node name that cannot exist. The reason is
-// compatibility: nodes of release 3.0 preserve such a cordon, but would refuse a new section in the
-// document.
 class RollRecord {
  public:
   explicit RollRecord(Session& session) : session_(session) {}
@@ -62,11 +57,11 @@ class RollRecord {
   [[nodiscard]] OrFailure<> store(const std::optional<RollPosition>& next);
 
  private:
-  OrFailure<Json> read_rules();
+  OrFailure<std::optional<RollPosition>> read();
 
   Session& session_;
   std::optional<RollPosition> position_;
-  std::uint64_t revision_ = 0;  // the highest that the rules are known to have had
+  std::uint64_t revision_ = 0;  // of the record, as last read or stored
 };
 
 }  // namespace goaktctl

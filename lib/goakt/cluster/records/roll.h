@@ -13,7 +13,7 @@ struct Roll {
   // There is at most one, under this key.
   static constexpr const char* kKey = "roll";
 
-  // The only node that the roll may have taken out of service.
+  // The only node that the roll may have taken out of service. Empty if the last roll has ended.
   std::string node = {};
   // Of the process that is to be replaced, as the admin API writes it.
   std::string birthdate = {};
