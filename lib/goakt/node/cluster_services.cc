@@ -182,7 +182,7 @@ ClusterServices::ClusterServices(ActorSystem& system, const Kinds& kinds, config
       add_event_(std::move(add_event)),
       view_(std::make_shared<cluster::CurrentView>(
           own_member(self_, birthdate_, !RemoteAccess(system).ports().topic_relay))),
-      states_(std::make_shared<cluster::MemberStates>(view_, clock_)),
+      states_(std::make_shared<cluster::MemberStates>(view_)),
       pause_(std::make_shared<ActorPause>(system)),
       placer_(make_placer(system, kinds)),
       watch_(std::make_shared<cluster::ClusterWatch>(view_->get())),

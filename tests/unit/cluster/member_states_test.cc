@@ -21,7 +21,7 @@ TEST_CASE("the status of a node that gossip does not list yet is kept for a whil
   const Member self{.id = "self:1", .is_self = true};
   const Member other{.id = "a:1", .birthdate = WallTime(Duration(1))};
   const auto view = std::make_shared<CurrentView>(self);
-  const auto states = std::make_shared<MemberStates>(view, SystemClock::instance());
+  const auto states = std::make_shared<MemberStates>(view);
   const auto appears_once_listed = [&] {
     view->publish({self, other}, 1, true);
     const bool appears = view->get().any_peer([](const MemberStatus&) { return true; });
@@ -40,8 +40,9 @@ TEST_CASE("a member whose status has only defaults has reported nevertheless") {
   const Member b{.id = "b:1", .is_self = true, .status = {.id = "b:1", .remoting = "b:2"}};
   const auto view_of_b = std::make_shared<CurrentView>(b);
   view_of_b->publish({a, b}, 1, true);
-  MemberStates of_a(std::make_shared<CurrentView>(a), SystemClock::instance());
-  MemberStates(view_of_b, SystemClock::instance()).exchange(of_a.exchange(""));
+  MemberStates of_a(std::make_shared<CurrentView>(a));
+  MemberStates of_b(view_of_b);
+  of_b.exchange(of_a.exchange(""));
   const ClusterView view = view_of_b->get();
   CHECK(std::ranges::all_of(view.members(), &MemberStatus::has_reported, &Member::status));
 }
@@ -52,7 +53,7 @@ TEST_CASE("a status belongs to one process, and cannot change its address") {
   const auto current = std::make_shared<CurrentView>(self);
   current->publish({self, other}, 1, true);
   const ClusterView before = current->get();
-  MemberStates states(current, SystemClock::instance());
+  MemberStates states(current);
   states.exchange(
       MemberStatus{.id = "a:1", .remoting = "b:2", .birthdate = 1, .sequence = 1, .weight = 7}
           .encode());

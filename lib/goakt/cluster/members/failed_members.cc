@@ -2,33 +2,37 @@
 
 #include "goakt/base/limits.h"
 #include "goakt/cluster/members/member.h"
+#include "goakt/cluster/records/snapshot.h"
+
+#include <goakt/cluster/records/observations.pb.h>
 
 #include <algorithm>
-#include <iterator>
 #include <set>
-#include <tuple>
 
 namespace goakt::cluster {
 
 namespace {
 
-bool is_listed(const FailureRecord& entry) {
-  return entry.state == FailureRecord::State::failed;
+std::string encode_failed_member(const FailureRecord& entry) {
+  goaktd::records::v1::FailedMember stored;
+  stored.set_node(entry.node.to_json());
+  stored.set_birthdate(entry.birthdate.time_since_epoch().count());
+  stored.set_since(entry.since.time_since_epoch().count());
+  stored.set_cluster_size(entry.cluster_size);
+  return stored.SerializeAsString();
 }
 
-std::pair<std::string, std::int64_t> id_and_birthdate(const FailureRecord& entry) {
-  return {entry.node.peers_address(), entry.birthdate};
+std::optional<FailureRecord> decode_failed_member(const std::string& bytes) {
+  goaktd::records::v1::FailedMember stored;
+  if (!stored.ParseFromString(bytes)) return std::nullopt;
+  const std::optional<NodeMeta> node = NodeMeta::parse(stored.node());
+  if (!node || node->host.empty()) return std::nullopt;
+  return FailureRecord{*node, WallTime(Duration(stored.birthdate())),
+                       WallTime(Duration(stored.since())), stored.cluster_size()};
 }
 
-std::pair<std::string, std::int64_t> id_and_birthdate(const Member& member) {
-  return {member.node.peers_address(), member.birthdate.time_since_epoch().count()};
-}
-
-// Returns true if `member` is a later process at the address, or with the name, of `entry`.
-bool is_successor(const Member& member, const FailureRecord& entry) {
-  if (member.node.peers_address() == entry.node.peers_address())
-    return id_and_birthdate(member) != id_and_birthdate(entry);
-  return !entry.node.name.empty() && member.node.name == entry.node.name;
+std::string id_of_failure(const FailureRecord& entry) {
+  return entry.node.peers_address();
 }
 
 // An orchestrator can start a replacement before gossip suspects anything, so a single later
@@ -46,146 +50,129 @@ bool shares_name(const Member& member, const std::vector<Member>& members) {
   return !member.node.name.empty() && std::ranges::count_if(members, is_namesake) > replacements;
 }
 
-// Both are about the same process.
-void merge_record(FailureRecord& ours, const FailureRecord& theirs) {
-  const auto failure_of = [](const FailureRecord& entry) {
-    return std::pair(entry.state == FailureRecord::State::left, entry.round);
-  };
-  if (failure_of(ours) < failure_of(theirs)) ours = theirs;
-  if (failure_of(ours) != failure_of(theirs)) return;
-  ours.state = std::max(ours.state, theirs.state);
-  ours.since = std::min(ours.since, theirs.since);
-  ours.cluster_size = std::max(ours.cluster_size, theirs.cluster_size);
-  ours.node.name = std::min(ours.node.name, theirs.node.name);
-}
-
 }  // namespace
 
-void FailedMembers::observe(const std::vector<Member>& members, WallTime now) {
+const records::Kind<FailureRecord> kFailedMembers{
+    "failed-member", &encode_failed_member, &decode_failed_member, records::InOutage::accepted};
+
+void FailedMembers::observe(const std::vector<Member>& members, const records::Snapshot& stored,
+                            WallTime now) {
+  read(stored);
   std::map<Process, Seen> seen;
   for (const Member& member : members) {
-    const Process process = id_and_birthdate(member);
-    const auto known = seen_.find(process);
-    const Seen before = known != seen_.end() ? known->second
-                                             : Seen{member.gossip.liveness, count(members),
-                                                    shares_name(member, members)};
-    // Another member may learn of a failure first, so only a change is evidence of a return. This
-    // process needs none.
-    if (known == seen_.end() || member.is_self ||
-        is_live(before.liveness) != is_live(member.gossip.liveness))
-      note_change(member, before);
-    seen[process] = {member.gossip.liveness, before.cluster_size, before.shares_name};
+    const Process process(member.node.peers_address(), member.birthdate);
+    note(member, seen[process] = seen_[process], members, now);
   }
-  trim(now);
-  dismiss_replaced(members);
-  const std::uint32_t size = count(members);
-  for (const Member& member : members)
-    if (member.gossip.liveness == Liveness::alive)
-      seen[id_and_birthdate(member)] = {member.gossip.liveness, size, shares_name(member, members)};
   seen_ = std::move(seen);
-}
-
-void FailedMembers::note_change(const Member& member, const Seen& before) {
-  FailureRecord* const entry = find(id_and_birthdate(member));
-  if (is_live(member.gossip.liveness)) {
-    if (entry != nullptr) entry->state = std::max(entry->state, FailureRecord::State::returned);
-    return;
-  }
-  FailureRecord record{.node = member.node,
-                       .birthdate = member.birthdate.time_since_epoch().count(),
-                       .since = member.gossip.since.time_since_epoch().count(),
-                       .state = member.gossip.liveness == Liveness::left
-                                    ? FailureRecord::State::left
-                                    : FailureRecord::State::failed,
-                       .cluster_size = before.cluster_size};
-  if (before.shares_name) record.node.name.clear();
-  if (entry == nullptr) return entries_.push_back(std::move(record));
-  record.round = entry->round + (entry->state == FailureRecord::State::returned ? 1 : 0);
-  merge_record(*entry, record);
-}
-
-void FailedMembers::dismiss_replaced(const std::vector<Member>& members) {
-  for (auto entry = entries_.begin(); entry != entries_.end(); ++entry) {
-    const auto succeeds = [&](const Member& member) {
-      return is_live(member.gossip.liveness) && is_successor(member, *entry);
-    };
-    // The successor may have come and gone while this copy was out of date.
-    const auto has_succeeded = [&](const FailureRecord& later) {
-      return later.birthdate > entry->birthdate &&
-             later.node.peers_address() == entry->node.peers_address();
-    };
-    if (is_listed(*entry) && (std::ranges::any_of(members, succeeds) ||
-                              std::any_of(std::next(entry), entries_.end(), has_succeeded)))
-      entry->state = FailureRecord::State::dismissed;
-  }
+  std::ranges::stable_sort(entries_, {}, &FailureRecord::since);
+  for (const FailureRecord& entry : std::vector(entries_))
+    if (has_ended(entry, members, now)) end(id_of_failure(entry), now);
   // A member that only makes up for an orderly leave does not raise the count above what it was.
-  for (FailureRecord& entry : entries_)
-    if (is_listed(entry) && count(members) > entry.cluster_size)
-      entry.state = FailureRecord::State::dismissed;
+  for (const FailureRecord& entry : std::vector(entries_))
+    if (count(members) > entry.cluster_size) end(id_of_failure(entry), now);
+  while (at_limit(Limit::failed_members, entries_.size() > kMaxEntries))
+    end(id_of_failure(entries_.front()), now);
+  const std::uint32_t size = count(members);
+  for (const Member& member : members) {
+    if (member.gossip.liveness != Liveness::alive) continue;
+    Seen& known = seen_[Process(member.node.peers_address(), member.birthdate)];
+    known.cluster_size = size;
+    known.shares_name = shares_name(member, members);
+  }
 }
 
-std::uint32_t FailedMembers::count(const std::vector<Member>& members) {
-  std::set<std::string> ids;
-  for (const FailureRecord& entry : entries_)
-    if (is_listed(entry)) ids.insert(entry.node.peers_address());
-  for (const Member& member : members) {
-    // The entries can be ahead of gossip, and behind it.
-    const FailureRecord* const entry = find(id_and_birthdate(member));
-    if (member.gossip.liveness != Liveness::left &&
-        (entry == nullptr || entry->state == FailureRecord::State::returned))
-      ids.insert(member.node.peers_address());
+void FailedMembers::read(const records::Snapshot& stored) {
+  entries_.clear();
+  for (auto& record : stored.list(kFailedMembers)) {
+    const auto change = unsaved_.find(record.key);
+    if (change != unsaved_.end() && record.value.since >= change->second.yields_from)
+      unsaved_.erase(change);
+    if (!unsaved_.contains(record.key)) entries_.push_back(std::move(record.value));
   }
+  for (const auto& [id, change] : unsaved_)
+    if (change.failure) entries_.push_back(*change.failure);
+}
+
+void FailedMembers::note(const Member& member, Seen& seen, const std::vector<Member>& members,
+                         WallTime now) {
+  const std::string id = member.node.peers_address();
+  const auto entry = std::ranges::find(entries_, id, id_of_failure);
+  const bool is_listed = entry != entries_.end() && entry->birthdate == member.birthdate;
+  if (is_listed) seen.listed_since = entry->since;
+  const Liveness liveness = member.gossip.liveness;
+  const Liveness before = std::exchange(seen.liveness, liveness);
+  if (is_live(liveness) && !is_live(before)) {
+    // Another member may learn of a failure first, so only a change is evidence of a return.
+    seen = {liveness, now, {}, count(members), shares_name(member, members)};
+    if (is_listed) end(id, now);
+  } else if (liveness == Liveness::left && before != Liveness::left) {
+    left_.emplace_back(id, member.birthdate);
+    if (left_.size() > kMaxEntries) left_.pop_front();
+  } else if (liveness == Liveness::failed && is_live(before)) {
+    const WallTime same_from = std::max<WallTime>(seen.live_since, now - kGossipLag);
+    if (seen.listed_since >= same_from) return;
+    FailureRecord failure{member.node, member.birthdate, member.gossip.since, seen.cluster_size};
+    if (seen.shares_name) failure.node.name.clear();
+    if (entry != entries_.end()) entries_.erase(entry);
+    entries_.push_back(failure);
+    unsaved_[id] = Change{failure, same_from};
+  }
+}
+
+bool FailedMembers::has_ended(const FailureRecord& entry, const std::vector<Member>& members,
+                              WallTime now) const {
+  const std::string id = id_of_failure(entry);
+  const auto refutes_or_replaces = [&](const Member& member) {
+    if (!is_live(member.gossip.liveness)) return false;
+    if (member.node.peers_address() == id)
+      return member.birthdate != entry.birthdate || entry.since < now - kGossipLag;
+    return !entry.node.name.empty() && member.node.name == entry.node.name;
+  };
+  const auto has_left = [&](const Process& process) {
+    return process.first == id && process.second >= entry.birthdate;
+  };
+  // An entry from a clock that is far ahead would never expire, and would crowd out the others.
+  return entry.since <= now - kRetention || entry.since > now + kRetention ||
+         std::ranges::any_of(members, refutes_or_replaces) || std::ranges::any_of(left_, has_left);
+}
+
+std::uint32_t FailedMembers::count(const std::vector<Member>& members) const {
+  std::set<std::string> ids;
+  for (const FailureRecord& entry : entries_) ids.insert(id_of_failure(entry));
+  for (const Member& member : members)
+    if (is_live(member.gossip.liveness)) ids.insert(member.node.peers_address());
   return static_cast<std::uint32_t>(ids.size());
 }
 
-void FailedMembers::merge(std::span<const FailureRecord> theirs, WallTime now) {
-  for (const FailureRecord& record : theirs) {
-    if (FailureRecord* const entry = find(id_and_birthdate(record)))
-      merge_record(*entry, record);
+void FailedMembers::end(const std::string& id, WallTime now) {
+  const auto entry = std::ranges::find(entries_, id, id_of_failure);
+  if (entry == entries_.end()) return;
+  unsaved_[id] = Change{std::nullopt, std::max<WallTime>(now, entry->since) + Duration(1)};
+  entries_.erase(entry);
+}
+
+bool FailedMembers::forget(const MemberId& id, WallTime now) {
+  const std::size_t before = entries_.size();
+  end(id.text(), now);
+  return entries_.size() != before;
+}
+
+void FailedMembers::write(records::Transaction& transaction) {
+  written_ = unsaved_;
+  for (const auto& [id, change] : written_) {
+    const auto stored = transaction.get(kFailedMembers, id);
+    if (stored && stored->value.since >= change.yields_from) continue;
+    if (change.failure)
+      transaction.put(kFailedMembers, id, *change.failure);
     else
-      entries_.push_back(record);
+      transaction.remove(kFailedMembers, id);
   }
-  trim(now);
 }
 
-bool FailedMembers::forget(const MemberId& id) {
-  bool is_found = false;
-  for (FailureRecord& entry : entries_) {
-    if (!is_listed(entry) || entry.node.peers_address() != id.text()) continue;
-    entry.state = FailureRecord::State::dismissed;
-    is_found = true;
-  }
-  return is_found;
-}
-
-std::vector<FailureRecord> FailedMembers::failed() const {
-  std::vector<FailureRecord> listed;
-  std::ranges::copy_if(entries_, std::back_inserter(listed), is_listed);
-  return listed;
-}
-
-FailureRecord* FailedMembers::find(const Process& process) {
-  const auto found = std::ranges::find_if(entries_, [&](const FailureRecord& entry) {
-    return entry.birthdate == process.second && entry.node.peers_address() == process.first;
-  });
-  return found == entries_.end() ? nullptr : &*found;
-}
-
-void FailedMembers::trim(WallTime now) {
-  const std::int64_t expired = (now - kRetention).time_since_epoch().count();
-  // An entry from a clock that is far ahead would never expire, and would crowd out the others.
-  const std::int64_t implausible = (now + kRetention).time_since_epoch().count();
-  std::erase_if(entries_, [&](const FailureRecord& entry) {
-    return entry.since <= expired || entry.since > implausible || entry.node.host.empty();
-  });
-  std::ranges::sort(entries_, {}, [](const FailureRecord& entry) {
-    return std::tuple(entry.since, entry.birthdate, entry.node.peers_address());
-  });
-  while (entries_.size() > kMaxEntries) {
-    auto dropped = std::ranges::find_if_not(entries_, is_listed);
-    if (at_limit(Limit::failed_members, dropped == entries_.end())) dropped = entries_.begin();
-    entries_.erase(dropped);
-  }
+void FailedMembers::note_saved() {
+  for (const auto& [id, change] : std::exchange(written_, {}))
+    if (const auto found = unsaved_.find(id); found != unsaved_.end() && found->second == change)
+      unsaved_.erase(found);
 }
 
 }  // namespace goakt::cluster

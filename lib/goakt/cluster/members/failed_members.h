@@ -5,100 +5,111 @@
 #include "goakt/cluster/members/liveness.h"
 #include "goakt/cluster/members/member_id.h"
 #include "goakt/cluster/members/node_meta.h"
+#include "goakt/cluster/records/kind.h"
 
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <map>
-#include <span>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
+
+namespace goakt::records {
+class Snapshot;
+class Transaction;
+}  // namespace goakt::records
 
 namespace goakt::cluster {
 
 struct Member;
 
-// A record of one member that gossip has declared failed, and of what has become of that member
-// since. Plain value.
+// A member that gossip has declared failed. Plain value.
 struct FailureRecord {
-  // Within one round, a later state overrides an earlier one. `left` overrides all rounds.
-  enum class State : std::uint8_t {
-    failed,
-    // It was replaced, or an operator has forgotten it.
-    dismissed,
-    returned,
-    // It was shut down in order, even if some members have missed that.
-    left
-  };
-
   // The name is empty if other members had it, too.
   NodeMeta node = {};
-  // These two are in nanoseconds since 1970.
-  std::int64_t birthdate = 0;
-  std::int64_t since = 0;
-  State state = State::failed;
-  // How often the process has failed again after a return.
-  std::uint32_t round = 0;
+  WallTime birthdate = {};
+  WallTime since = {};
   // The number of members, present or failed, when the process last responded.
   std::uint32_t cluster_size = 0;
 
   bool operator==(const FailureRecord&) const = default;
 };
 
+// The key is the id of the member.
+GOAKT_INTERNAL_API extern const records::Kind<FailureRecord> kFailedMembers;
+
 // The list of failed members that is shown to operators (docs/internals/membership.md#one-view). An
 // entry ends when its member returns, when a new member replaces it, when an operator dismisses it,
 // or after kRetention.
 //
-// Each member has a copy of the list, and the copies converge in whatever order they are merged. An
-// entry that has ended is kept as a tombstone, so that merging an older copy does not bring it
-// back. Not thread-safe.
+// The entries are records. A failure often takes the records' store with it, so the list includes
+// the changes that this member has not been able to save yet. Not thread-safe.
 class GOAKT_INTERNAL_API FailedMembers {
  public:
   static constexpr Duration kRetention = std::chrono::hours(24);
-  // Beyond this many, the oldest entries are dropped, beginning with those that have ended.
+  // Gossip tells all members of a failure within this time.
+  static constexpr Duration kGossipLag = std::chrono::minutes(1);
+  // Beyond this many, the oldest entries are dropped.
   static constexpr std::size_t kMaxEntries = 64;
 
-  // Takes the members of a view that have metadata. Call it after each change, with views in their
-  // order.
-  void observe(const std::vector<Member>& members, WallTime now);
-  // Adds what another member knows.
-  void merge(std::span<const FailureRecord> theirs, WallTime now);
+  // Takes the members of a view that have metadata. Call it after each change of the members or the
+  // records, with views in their order.
+  void observe(const std::vector<Member>& members, const records::Snapshot& stored, WallTime now);
   // Returns false if no member with that id has failed.
-  bool forget(const MemberId& id);
+  bool forget(const MemberId& id, WallTime now);
 
   // Returns the members that have failed, the earliest failure first.
-  std::vector<FailureRecord> failed() const;
+  const std::vector<FailureRecord>& failed() const { return entries_; }
 
-  // Returns what other members merge.
-  const std::vector<FailureRecord>& entries() const { return entries_; }
+  // These are for a records::Saver.
+  bool has_unsaved() const { return !unsaved_.empty(); }
+
+  void write(records::Transaction& transaction);
+  void note_saved();
 
  private:
   // The id and the birthdate.
-  using Process = std::pair<std::string, std::int64_t>;
+  using Process = std::pair<std::string, WallTime>;
 
-  // What FailedMembers remembers about one member between two calls of observe(). The liveness is
-  // kept in order to detect a failure or a return. The cluster size is kept in order to detect a
-  // replacement. It is the number of members, both running and failed, at the last time when this
-  // member was alive and not suspect. If the member fails and that number then grows, FailedMembers
-  // concludes that a new node has replaced the member.
+  // What is remembered about one member between two calls of observe().
   struct Seen {
-    Liveness liveness = Liveness::alive;
-    // These are from the last one in which it was not suspect: a member that has joined afterwards
-    // may be its replacement.
+    Liveness liveness = Liveness::failed;
+    WallTime live_since = {};
+    // The time of the last failure for which it had an entry.
+    WallTime listed_since = {};
+    // These are from the last view in which it was not suspect. If it fails and the number of
+    // members, present or failed, then exceeds that size, a new one has replaced it.
     std::uint32_t cluster_size = 0;
     bool shares_name = false;
   };
 
-  FailureRecord* find(const Process& process);
-  void note_change(const Member& member, const Seen& before);
-  void dismiss_replaced(const std::vector<Member>& members);
-  // Returns the number of members that are present or have failed.
-  std::uint32_t count(const std::vector<Member>& members);
-  void trim(WallTime now);
+  // A failure, or the end of an entry.
+  struct Change {
+    std::optional<FailureRecord> failure;
+    // A stored failure from this time on is the same one or a later one, and stays.
+    WallTime yields_from;
 
-  std::vector<FailureRecord> entries_;  // the oldest first
+    bool operator==(const Change&) const = default;
+  };
+
+  void read(const records::Snapshot& stored);
+  void note(const Member& member, Seen& seen, const std::vector<Member>& members, WallTime now);
+  bool has_ended(const FailureRecord& entry, const std::vector<Member>& members,
+                 WallTime now) const;
+  // Returns the number of members that are present or have failed.
+  std::uint32_t count(const std::vector<Member>& members) const;
+  void end(const std::string& id, WallTime now);
+
+  std::vector<FailureRecord> entries_;
+  // By id.
+  std::map<std::string, Change> unsaved_;
+  std::map<std::string, Change> written_;
   std::map<Process, Seen> seen_;
+  // The last processes that were shut down in order. A member that has missed that lists them.
+  std::deque<Process> left_;
 };
 
 }  // namespace goakt::cluster

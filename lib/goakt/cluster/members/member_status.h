@@ -3,7 +3,6 @@
 #include "goakt/base/export.h"
 #include "goakt/base/metrics/work_report.h"
 #include "goakt/cluster/members/app_build.h"
-#include "goakt/cluster/members/failed_members.h"
 #include "goakt/cluster/members/member_id.h"
 #include "goakt/cluster/store/node_address.h"
 #include "goakt/durable/storage/marks/marks.h"
@@ -78,8 +77,6 @@ struct GOAKT_INTERNAL_API MemberStatus {
   std::vector<std::string> roles = {};
   std::string store_owner = {};
 
-  // Its FailedMembers::entries(). Set only while the status is in transit.
-  std::vector<FailureRecord> absences = {};
   // What it knows to be committed. Set only for other datacenters.
   storage::Marks marks = {};
 

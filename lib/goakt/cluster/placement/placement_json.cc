@@ -35,27 +35,6 @@ static void from_json_text(const std::string& text, NodeState& state) {
     if (text == to_json_text(known)) state = known;
 }
 
-static std::string_view to_json_text(FailureRecord::State state) {
-  constexpr std::array kWords = {"failed", "dismissed", "returned", "left"};
-  return kWords[static_cast<std::size_t>(state)];
-}
-
-// A state of a later version is read as `dismissed`, so that nothing is listed by mistake.
-static void from_json_text(const std::string& text, FailureRecord::State& state) {
-  using State = FailureRecord::State;
-  state = State::dismissed;
-  for (const State known : {State::failed, State::returned, State::left})
-    if (text == to_json_text(known)) state = known;
-}
-
-static std::string to_json_text(const NodeMeta& node) {
-  return node.to_json();
-}
-
-static void from_json_text(const std::string& text, NodeMeta& node) {
-  node = NodeMeta::parse(text).value_or(NodeMeta());
-}
-
 static std::string to_json_text(const NodeAddress& node) {
   return node.text();
 }
@@ -70,15 +49,6 @@ static std::string to_json_text(const MemberId& id) {
 
 static void from_json_text(const std::string& text, MemberId& id) {
   id = MemberId(text);
-}
-
-static void json_fields(json_struct::Is<FailureRecord> auto& record, auto field) {
-  field("node", record.node);
-  field("birthdate", record.birthdate);
-  field("since", record.since);
-  field("state", record.state);
-  field("round", record.round);
-  field("cluster_size", record.cluster_size);
 }
 
 static void json_fields(json_struct::Is<KindInterface> auto& kind, auto field) {
@@ -118,7 +88,6 @@ static void json_fields(json_struct::Is<MemberStatus> auto& status, auto field) 
   field("serves_store", status.serves_store);
   field("roles", status.roles);
   field("store_owner", status.store_owner);
-  field("absences", status.absences);
   field("marks", status.marks);
 }
 
@@ -148,7 +117,7 @@ std::string MemberStatus::encode() const {
 std::optional<MemberStatus> MemberStatus::decode(std::string_view text) {
   auto status = json_struct::parse<MemberStatus>(text);
   if (!status || status->id.empty() || status->weight < 0 || status->weight > kMaxWeight ||
-      status->since < 0 || status->absences.size() > FailedMembers::kMaxEntries)
+      status->since < 0)
     return std::nullopt;
   status->work = plausible_work(status->work);
   return status;

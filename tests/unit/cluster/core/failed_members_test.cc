@@ -1,11 +1,13 @@
 #include "goakt/cluster/members/failed_members.h"
 
 #include "goakt/cluster/members/member.h"
+#include "goakt/cluster/records/snapshot.h"
 
 #include <doctest/doctest.h>
 
 #include <algorithm>
 #include <chrono>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -16,9 +18,13 @@ using namespace goakt::cluster;
 using namespace std::chrono_literals;
 using State = Liveness;
 
-// One member: its view of gossip, and its copy of the list. A node is known by its host.
+using Stored = std::shared_ptr<records::Snapshot>;
+
+// One member: its view of gossip, its list, and the records. A node is known by its host.
 struct Observer {
-  explicit Observer(const std::string& self = "a") {
+  explicit Observer(const std::string& self = "a",
+                    Stored shared = std::make_shared<records::Snapshot>())
+      : stored(std::move(shared)) {
     for (const std::string host : {"a", "b", "c"}) view.push_back(started(host, "n-" + host, 1));
     find(self).is_self = true;
     observe();
@@ -39,7 +45,21 @@ struct Observer {
     return *std::ranges::find(view, host, [](const Member& one) { return one.node.host; });
   }
 
-  void observe() { list.observe(view, now); }
+  void observe() {
+    list.observe(view, *stored, now);
+    if (!can_save) return;
+    records::Transaction transaction(*stored);
+    list.write(transaction);
+    for (const records::Row& row : transaction.writes()) stored->set(row);
+    list.note_saved();
+    CHECK_FALSE(list.has_unsaved());
+  }
+
+  bool forget(const std::string& host) {
+    const bool is_found = list.forget(MemberId(host + ":1"), now);
+    observe();
+    return is_found;
+  }
 
   void remove(const std::string& host) {
     std::erase_if(view, [&](const Member& one) { return one.node.host == host; });
@@ -59,16 +79,8 @@ struct Observer {
     observe();
   }
 
-  // The entries take the way that they take between nodes.
-  void hear_from(const Observer& other) {
-    const auto status =
-        MemberStatus::decode(MemberStatus{.id = "x", .absences = other.list.entries()}.encode());
-    REQUIRE(status);
-    list.merge(status->absences, now);
+  std::string failed() {
     observe();
-  }
-
-  std::string failed() const {
     std::string hosts;
     for (const FailureRecord& one : list.failed()) hosts += one.node.host;
     return hosts;
@@ -76,6 +88,8 @@ struct Observer {
 
   WallTime now = WallTime(1000h);
   std::vector<Member> view;
+  Stored stored;
+  bool can_save = true;
   FailedMembers list;
 };
 
@@ -90,10 +104,11 @@ TEST_CASE("a failed member is listed for a day, and one that has left is not") {
   a.observe();
   REQUIRE(a.failed() == "c");
   CHECK(a.list.failed()[0].node.name == "n-c");
-  CHECK(a.list.failed()[0].since == failed_at.time_since_epoch().count());
+  CHECK(a.list.failed()[0].since == failed_at);
   a.now += 1s;
   a.observe();
-  CHECK(a.list.entries().empty());
+  CHECK(a.failed() == "");
+  CHECK(a.stored->list(kFailedMembers).empty());
 }
 
 TEST_CASE("a member that returns ends its own entry, and no other") {
@@ -168,73 +183,90 @@ TEST_CASE("a member that joins while another is suspect replaces that one") {
 }
 
 TEST_CASE("all members list the same failure, also one that has started later") {
-  Observer a, b("b"), late;
+  Observer a, b("b", a.stored), late("a", a.stored);
   a.set("c", State::failed);
   // Gossip has not told it yet, which is no return.
-  b.hear_from(a);
+  b.observe();
   b.now += 5s;
   b.set("c", State::failed);
-  a.hear_from(b);
   late.list = {};
   late.remove("c");
-  late.hear_from(b);
+  late.observe();
   CHECK(a.failed() == "c");
-  CHECK(b.list.entries() == a.list.entries());
-  CHECK(late.list.entries() == a.list.entries());
+  CHECK(b.list.failed() == a.list.failed());
+  CHECK(late.list.failed() == a.list.failed());
 }
 
 TEST_CASE("a forgotten member stays forgotten until it returns and fails again") {
-  Observer a, b("b");
-  CHECK_FALSE(a.list.forget("c:1"));
+  Observer a, b("b", a.stored), slow("a", a.stored);
+  CHECK_FALSE(a.forget("c"));
+  slow.can_save = false;
+  slow.set("c", State::failed);
   a.set("c", State::failed);
-  const Observer outdated = a;
-  CHECK(a.list.forget("c:1"));
-  CHECK_FALSE(a.list.forget("c:1"));
-  a.hear_from(outdated);
-  b.hear_from(a);
+  b.observe();
+  slow.observe();
+  CHECK(a.forget("c"));
+  CHECK_FALSE(a.forget("c"));
   b.set("c", State::failed);
-  CHECK(a.failed() == "");
+  slow.can_save = true;
+  CHECK(slow.failed() == "");
   CHECK(b.failed() == "");
+  CHECK(a.failed() == "");
   a.set("c", State::alive);
   a.set("c", State::failed);
-  b.hear_from(a);
+  CHECK(b.failed() == "c");
+}
+
+TEST_CASE("while nothing can be stored, a member lists what it has seen, and stores it later") {
+  Observer a, b("b", a.stored);
+  a.set("b", State::failed);
+  a.can_save = false;
+  a.set("c", State::failed);
+  CHECK(a.failed() == "bc");
+  a.set("b", State::alive);
+  CHECK(a.failed() == "c");
+  a.can_save = true;
+  a.observe();
   CHECK(b.failed() == "c");
 }
 
 TEST_CASE("what a member has concluded while it was cut off does not outlast the partition") {
-  Observer a, c("c");
+  Observer a, c("c", a.stored);
   a.set("c", State::failed);
   a.set("b", State::left);
+  a.remove("b");
+  c.now = a.now;
   c.set("a", State::failed);
   c.set("b", State::failed);
-  a.hear_from(c);
-  CHECK(a.failed() == "c");
-  c.hear_from(a);
-  a.hear_from(c);
-  CHECK(a.failed() == "");
-  CHECK(c.failed() == "");
+  SUBCASE("it returns") {
+    c.set("a", State::alive);
+    a.set("c", State::alive);
+    CHECK(a.failed() == "");
+    CHECK(c.failed() == "");
+  }
+  SUBCASE("it has stopped") {
+    a.now += 2 * FailedMembers::kGossipLag;
+    CHECK(a.failed() == "c");
+  }
 }
 
 TEST_CASE("entries from the far future, or without a node, are not taken") {
-  Observer a, b("b");
+  Observer a, b("b", a.stored);
   b.now += 48h;
   b.set("c", State::failed);
-  a.hear_from(b);
-  a.list.merge(std::vector{FailureRecord{.since = a.now.time_since_epoch().count()}}, a.now);
-  CHECK(a.list.entries().empty());
+  a.stored->set({.kind = std::string(kFailedMembers.name),
+                 .key = "x",
+                 .value = kFailedMembers.encode(FailureRecord{.since = a.now})});
+  CHECK(a.failed() == "");
 }
 
-TEST_CASE("the list is bounded, and drops entries that have ended before failures") {
+TEST_CASE("the list is bounded, and drops the oldest failures") {
   Observer a;
-  a.set("c", State::failed);
-  std::string host = "b";
-  for (std::size_t i = 0; i < 2 * FailedMembers::kMaxEntries; ++i) {
-    a.set(host, State::left);
-    a.remove(host);
-    a.join(host = "h" + std::to_string(i));
-  }
-  CHECK(a.list.entries().size() == FailedMembers::kMaxEntries);
-  CHECK(a.failed() == "c");
+  const auto host = [](std::size_t number) { return "h" + std::to_string(number); };
+  for (std::size_t i = 0; i <= FailedMembers::kMaxEntries; ++i) a.join(host(i));
+  for (std::size_t i = 0; i <= FailedMembers::kMaxEntries; ++i) a.set(host(i), State::failed);
+  CHECK(a.stored->list(kFailedMembers).size() == FailedMembers::kMaxEntries);
+  CHECK(a.list.failed().front().node.host == "h1");
 }
 
 }  // namespace failed_members_test

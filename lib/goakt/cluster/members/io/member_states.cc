@@ -33,8 +33,7 @@ bool exchanges_status(const Member& member) {
 
 }  // namespace
 
-MemberStates::MemberStates(std::shared_ptr<CurrentView> view, Clock& clock)
-    : view_(std::move(view)), clock_(clock) {
+MemberStates::MemberStates(std::shared_ptr<CurrentView> view) : view_(std::move(view)) {
   const ClusterView alone = view_->get();
   own_ = alone.self().status;
   own_.birthdate = alone.self().birthdate.time_since_epoch().count();
@@ -64,24 +63,8 @@ void MemberStates::change_own(const std::function<void(MemberStatus&)>& change) 
   view_->set_status(own_);
 }
 
-void MemberStates::change_failed(const std::function<void(FailedMembers&)>& change) {
-  MutexLock lock(mutex_);
-  const std::vector<FailureRecord> before = failed_.entries();
-  change(failed_);
-  if (failed_.entries() != before) ++own_.sequence;
-}
-
-MemberStatus MemberStates::outgoing() const {
-  MutexLock lock(mutex_);
-  MemberStatus status = own_;
-  status.absences = failed_.entries();
-  return status;
-}
-
 void MemberStates::remember(MemberStatus status, std::uint64_t acknowledged, int grace) {
   if (status.id == view_->self_id()) return;
-  change_failed(
-      [&](FailedMembers& ours) { ours.merge(std::exchange(status.absences, {}), clock_.wall()); });
   MutexLock lock(mutex_);
   if (at_limit(Limit::member_states,
                exchanges_.size() >= kMaxStatuses && !exchanges_.contains(status.id)))
@@ -102,7 +85,7 @@ void MemberStates::share_marks(std::function<storage::Marks()> source) {
 std::string MemberStates::exchange(const std::string& encoded) {
   const std::optional<MemberStatus> theirs = read_status(encoded);
   if (theirs) remember(*theirs, 0, kUnlistedGrace);
-  MemberStatus ours = outgoing();
+  MemberStatus ours = own();
   // A node of another datacenter sends no status.
   if (MutexLock lock(mutex_); !theirs && marks_) ours.marks = marks_();
   return ours.encode();
@@ -139,7 +122,7 @@ void MemberStates::forget_absent(const ClusterView& view) {
 
 void MemberStates::begin_announcing(remote::Client& client, const std::function<void()>& done) {
   const ClusterView view = view_->get();
-  const MemberStatus ours = outgoing();
+  const MemberStatus ours = own();
   forget_absent(view);
   const std::vector<const Member*> uninformed = find_uninformed(view, ours.sequence);
   if (uninformed.empty()) return done();

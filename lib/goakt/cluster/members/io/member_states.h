@@ -3,7 +3,6 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/members/current_view.h"
-#include "goakt/cluster/members/failed_members.h"
 #include "goakt/cluster/members/member_status.h"
 
 #include <cstdint>
@@ -24,11 +23,10 @@ namespace goakt::cluster {
 // statuses of all members are published in the ClusterView, where other code reads them.
 //
 // Two members exchange their statuses when they first meet and after each change, so a cluster in
-// which nothing changes sends nothing. The same messages also carry the list of failed members (see
-// FailedMembers). Thread-safe.
+// which nothing changes sends nothing. Thread-safe.
 class GOAKT_INTERNAL_API MemberStates : public std::enable_shared_from_this<MemberStates> {
  public:
-  MemberStates(std::shared_ptr<CurrentView> view, Clock& clock);
+  explicit MemberStates(std::shared_ptr<CurrentView> view);
 
   MemberStatus own() const;
   // The same with only the state, the weight and the impairments, which need no allocation.
@@ -36,8 +34,6 @@ class GOAKT_INTERNAL_API MemberStates : public std::enable_shared_from_this<Memb
   // `change` must not call this object. Other members learn the result by announce(), if it
   // differs.
   void change_own(const std::function<void(MemberStatus&)>& change);
-  // The same for the list of failed members.
-  void change_failed(const std::function<void(FailedMembers&)>& change);
 
   // Sets the source of MemberStatus::marks.
   void share_marks(std::function<storage::Marks()> source);
@@ -68,19 +64,14 @@ class GOAKT_INTERNAL_API MemberStates : public std::enable_shared_from_this<Memb
     int grace = 0;
   };
 
-  // Returns own() with the failed members.
-  MemberStatus outgoing() const;
   // Returns the members that have not acknowledged that sequence number.
   std::vector<const Member*> find_uninformed(const ClusterView& view, std::uint64_t sequence) const;
   void forget_absent(const ClusterView& view);
   void remember(MemberStatus status, std::uint64_t acknowledged, int grace = 0);
 
   const std::shared_ptr<CurrentView> view_;
-  Clock& clock_;
   mutable Mutex mutex_;
   MemberStatus own_ GOAKT_GUARDED_BY(mutex_);
-  // Apart from `own_`, of which each view has a copy.
-  FailedMembers failed_ GOAKT_GUARDED_BY(mutex_);
   std::function<storage::Marks()> marks_ GOAKT_GUARDED_BY(mutex_);
   std::map<MemberId, Exchange> exchanges_ GOAKT_GUARDED_BY(mutex_);
 };
