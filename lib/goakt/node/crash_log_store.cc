@@ -4,9 +4,11 @@
 #include "goakt/base/formats/read_file.h"
 #include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/names/io/crash_check.h"
+#include "goakt/cluster/records/records.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/cluster/timing.h"
+#include "goakt/node/crash_records.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
@@ -92,8 +94,8 @@ void CrashLogStore::await(Duration limit, std::function<void(Step)> begin) {
 
 // -- The life of the process
 
-void CrashLogStore::join(Cluster cluster) {
-  // The members that are absent may have written to the store just before.
+void CrashLogStore::join(Cluster cluster, const std::shared_ptr<cluster::Store>& registry) {
+  // The members that are absent may have written to the records just before.
   const auto catch_up = [this](const Step& done) {
     share({.on_stored = [this, done] {
       note_absent_members();
@@ -101,13 +103,32 @@ void CrashLogStore::join(Cluster cluster) {
       if (done) done();
     }});
   };
-  await(cluster::kCrashCountTimeout, [this, cluster, catch_up](const Step& done) {
+  await(cluster::kCrashCountTimeout, [this, cluster, registry, catch_up](const Step& done) {
     cluster_ = cluster;
-    catch_up(done);
+    strand_->start(migrate(registry, [catch_up, done] { catch_up(done); }));
   });
+  cluster.records->follow(
+      [this, strand = strand_](const records::Snapshot& before, const records::Snapshot& after) {
+        if (after.changed_keys(kCrashes.name, before).empty()) return;
+        strand->after(Duration::zero(),
+                      [this, after] { quarantine_.merge(crash_log_of(after.list(kCrashes))); });
+      });
   cluster.view->on_change([strand = strand_, catch_up] {
     strand->after(Duration::zero(), [catch_up] { catch_up(Step()); });
   });
+}
+
+coro::Task<> CrashLogStore::migrate(std::shared_ptr<cluster::Store> registry, Step on_read) {
+  const std::string key(cluster::kCrashLogKey);
+  const auto former = co_await registry->get(key);
+  const bool is_found = former && former->has_value();
+  if (is_found) quarantine_.merge(CrashLog::decode((*former)->value));
+  on_read();
+  if (!is_found) co_return;
+  const Status stored = co_await save_records();
+  if (!stored) co_return;
+  auto removing = registry->remove(key, cluster::Expected((*former)->version));
+  static_cast<void>(co_await removing);
 }
 
 void CrashLogStore::note_ready() {
@@ -225,7 +246,7 @@ coro::Task<> CrashLogStore::share_with_cluster(Waiting waiting) {
       if (node != waiting.failed) responses.push_back(std::move(response));
     }
   }
-  const Status stored = co_await merge_with_store();
+  const Status stored = co_await save_records();
   if (waiting.on_stored) waiting.on_stored();
   bool is_complete = stored.has_value();
   for (auto& response : responses) {
@@ -239,23 +260,17 @@ coro::Task<> CrashLogStore::share_with_cluster(Waiting waiting) {
   if (!is_stopping_) share({});
 }
 
-coro::Task<Status> CrashLogStore::merge_with_store() {
-  constexpr int kAttempts = 10;
-  if (!cluster_->store) co_return Status();
-  const std::string key(cluster::kCrashLogKey);
-  GOAKT_CO_TRY(const auto found, co_await cluster_->store->get(key));
-  cluster::StoreEntry entry = found.value_or(cluster::StoreEntry());
-  for (int attempt = 0; attempt < kAttempts; ++attempt) {
-    const CrashLog stored = CrashLog::decode(entry.value);
+// Of two members that begin an attempt at the same time, at least one learns of the other here,
+// because the transaction depends on all notes.
+coro::Task<Status> CrashLogStore::save_records() {
+  const records::Records::Change change = [this](records::Transaction& transaction) {
+    const CrashLog stored = crash_log_of(transaction.list(kCrashes));
     quarantine_.merge(stored);
-    const CrashLog log = quarantine_.log();
-    if (log == stored || log.notes().empty()) co_return Status();
-    auto request = cluster_->store->put(key, log.encode(), cluster::Expected(entry.version));
-    GOAKT_CO_TRY(const cluster::StoreWrite written, co_await request);
-    if (written.applied) co_return Status();
-    entry = written.entry;
-  }
-  co_return fail(ErrorCode::request_timeout, "other members keep changing the crash log");
+    write_crash_log(stored, quarantine_.log(), transaction);
+  };
+  auto changing = cluster_->records->change(change);
+  GOAKT_CO_CHECK(co_await changing);
+  co_return Status();
 }
 
 // A process that is only out of reach withdraws its note later, which undoes this.

@@ -22,6 +22,10 @@ class CurrentView;
 class Store;
 }  // namespace goakt::cluster
 
+namespace goakt::records {
+class Records;
+}
+
 namespace goakt::wire {
 class RpcClient;
 }
@@ -33,8 +37,9 @@ namespace goakt::node {
 // (docs/internals/membership.md#actors-that-crash-their-node).
 //
 // When the current process crashes, this class records the crash in the log. It writes the log to a
-// file and to the cluster's key-value store, and sends it to the other members. It acts only when
-// the log or the membership changes, so an idle cluster causes no work. Thread-safe.
+// file and, in a cluster, each note to a record. It also sends the log to the other members, which
+// must know the cause before they notice the failure, whatever the state of the records' store. It
+// acts only when the log or the membership changes, so an idle cluster causes no work. Thread-safe.
 class GOAKT_INTERNAL_API CrashLogStore {
  public:
   // The components that a CrashLogStore needs in order to share this node's record of crashes with
@@ -42,7 +47,7 @@ class GOAKT_INTERNAL_API CrashLogStore {
   struct Cluster {
     std::shared_ptr<cluster::CurrentView> view;
     std::shared_ptr<wire::RpcClient> peers;
-    std::shared_ptr<cluster::Store> store;  // null if the members have none
+    std::shared_ptr<records::Records> records;
   };
 
   // Reads the file. `quarantine` and what `add_event` uses must exist until close().
@@ -54,8 +59,9 @@ class GOAKT_INTERNAL_API CrashLogStore {
   CrashLogStore(const CrashLogStore&) = delete;
   CrashLogStore& operator=(const CrashLogStore&) = delete;
 
-  // Blocks until the log of the store has been read, for a few seconds at most.
-  void join(Cluster cluster);
+  // Blocks until the records have been read, for a few seconds at most. A log that an earlier
+  // release has left in `registry` moves to the records.
+  void join(Cluster cluster, const std::shared_ptr<cluster::Store>& registry);
   // The node is ready, so nobody need wait for it any more.
   void note_ready();
   // The process is about to die. Blocks until all that can be reached know why.
@@ -71,10 +77,10 @@ class GOAKT_INTERNAL_API CrashLogStore {
   using Step = std::function<void()>;
 
   // Optional callbacks for a caller that waits until a change of the CrashLog has been published.
-  // The first is called after the log has been written to this node's disk and to the store of the
-  // actor registry, and the second after it has also been sent to the other members.
+  // The first is called after the log has been written to this node's disk and to the
+  // records, and the second after it has also been sent to the other members.
   struct Waiting {
-    // Called when the file and the store have the log, or have failed.
+    // Called when the file and the records have the log, or have failed.
     Step on_stored = {};
     // Called when the members have responded, too, except for `failed`.
     Step on_shared = {};
@@ -92,7 +98,8 @@ class GOAKT_INTERNAL_API CrashLogStore {
   void publish_note(Waiting waiting);
   void share(Waiting waiting);
   coro::Task<> share_with_cluster(Waiting waiting);
-  coro::Task<Status> merge_with_store();
+  coro::Task<Status> save_records();
+  coro::Task<> migrate(std::shared_ptr<cluster::Store> registry, Step on_read);
   void note_absent_members();
   coro::Task<> note_takeover(cluster::ActorRecord former, Callback<cluster::Takeovers> done);
   coro::Task<> end_probation();

@@ -18,7 +18,6 @@ constexpr Backoff kTakeoverBackoff{std::chrono::seconds(5), std::chrono::minutes
 
 // These bound what a peer or a damaged file can cause.
 constexpr std::size_t kMaxNoteText = 400;
-constexpr std::uint64_t kMaxNoteTime = 7'000'000'000'000'000'000;
 constexpr std::uint64_t kMaxNoteTakeovers = 1'000;
 
 std::string type_name_of(const Blame& blame) {
