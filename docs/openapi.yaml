@@ -396,10 +396,10 @@ paths:
       tags: [operation]
       operationId: listOperations
       x-role: viewer
-      summary: "Operations, newest first; the last 1000 are kept for a day"
+      summary: "The operations of this node and, without `node`, of former members, newest first; the cluster keeps its last 1000 for a week"
       parameters:
         - {name: running, in: query, schema: {type: boolean}}
-        - {name: state, in: query, schema: {enum: [pending, running, cancelling, succeeded, failed, partial, cancelled]}}
+        - {name: state, in: query, schema: {enum: [pending, running, cancelling, succeeded, failed, partial, cancelled, unknown]}}
         - {name: type, in: query, schema: {type: string}}
         - {$ref: "#/components/parameters/limit"}
       responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/OperationList"}}}}, default: {$ref: "#/components/responses/Problem"}}
@@ -429,6 +429,10 @@ paths:
   /v1/cluster/findings: {get: {tags: [cluster], operationId: listFindings, x-role: viewer, summary: "Runs the checks of this member, which takes up to four seconds", responses: {"200": {description: findings, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Finding"}}}}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/cluster/names: {get: {tags: [cluster], operationId: listRunningNames, x-role: viewer, summary: "The names of the top-level actors and the paths of the grains on this node, except those that are paused, moving or stopping", parameters: [{name: cursor, in: query, schema: {type: string}, description: "`next` of the previous page"}], responses: {"200": {description: names, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: string}}, next: {type: string}}}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/cluster/upgrade-order: {get: {tags: [cluster], operationId: upgradeOrder, x-role: viewer, summary: "The members in the order of a rolling update, the leader last", parameters: [{name: appVersion, in: query, schema: {type: string}, description: omit members that have this version}], responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/NodeList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/cluster/roll:
+    get: {tags: [cluster], operationId: getRoll, x-role: operator, summary: The progress of a rolling restart, responses: {"200": {description: progress, content: {application/json: {schema: {$ref: "#/components/schemas/Roll"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    put: {tags: [cluster], operationId: setRoll, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}, {name: revision, in: query, required: true, schema: {type: integer, minimum: 0}, description: "as last read; otherwise the request fails with version-mismatch"}], summary: "Records the progress of a rolling restart; it restarts nothing", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/RollRequest"}}}}, responses: {"200": {description: progress, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Roll"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {tags: [cluster], operationId: endRoll, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}, {name: revision, in: query, required: true, schema: {type: integer, minimum: 0}, description: "as last read; otherwise the request fails with version-mismatch"}], summary: Records that no rolling restart is unfinished, responses: {"200": {description: progress, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Roll"}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/cluster/down-unreachable:
     post: {tags: [cluster], operationId: downUnreachable, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Marks the unreachable members as down, so that this side of a split continues; they must not be running", responses: {"200": {description: the ids of those members, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {type: object, required: [downed], properties: {downed: {type: array, items: {type: string}}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/quarantine: {get: {tags: [cluster], operationId: listQuarantinedActors, x-role: viewer, summary: "The actors, grains and types of messages that are quarantined or held off after crashes", responses: {"200": {description: actors by name, content: {application/json: {schema: {$ref: "#/components/schemas/QuarantinedActorList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
@@ -1493,15 +1497,32 @@ components:
     ReplayRequest: {type: object, additionalProperties: false, required: [ids], properties: {ids: {type: array, items: {type: string}, minItems: 1}}}
     OperationFailure: {type: object, required: [id, kind, code, detail], properties: {id: {type: string}, kind: {type: string}, code: {type: string}, detail: {type: string}}}
     FailureList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/OperationFailure"}}, next: {type: string}}}
+    Roll:
+      type: object
+      description: "Without an unfinished roll, it has only kind and revision. RollRequest describes the other members."
+      required: [kind, revision]
+      properties: {kind: {const: Roll}, revision: {type: integer, minimum: 0}, node: {type: string}, birthdate: {type: string}, run: {type: string}, commandDeadlineMs: {type: integer}, commandHash: {type: string}, members: {type: integer}}
+    RollRequest:
+      type: object
+      required: [node, birthdate, run]
+      additionalProperties: false
+      properties:
+        node: {type: string, description: the only node that the roll may have taken out of service}
+        birthdate: {type: string, description: of the process that is to be replaced}
+        run: {type: string, description: identifies the client that may take the next step}
+        commandDeadlineMs: {type: integer, minimum: 0, description: "until this Unix time, a command may restart the node"}
+        commandHash: {type: string, description: identifies that command}
+        members: {type: integer, minimum: 0, description: the number of members that the cluster must keep}
     Operation:
       type: object
       required: [kind, id, type, target, state, by, requestId, createdAt, cancellable, progress, failures, failuresTruncated]
       properties:
         kind: {const: Operation}
         id: {type: string, pattern: "^op-"}
-        type: {type: string, x-extensible-enum: [actor.move, dc.evacuate, dc.promote, deadletter.replay, debug.bundle, grain.move, index.backfill, node.drain, node.leave, placement.move, placement.rebalance, state.backup, state.erase, state.prune]}
+        type: {type: string, x-extensible-enum: [actor.move, dc.evacuate, dc.promote, deadletter.replay, debug.bundle, grain.move, index.backfill, node.drain, node.leave, node.shutdown, placement.move, placement.rebalance, state.backup, state.erase, state.prune]}
         target: {type: string}
-        state: {enum: [pending, running, cancelling, succeeded, failed, partial, cancelled]}
+        state: {enum: [pending, running, cancelling, succeeded, failed, partial, cancelled, unknown], description: "unknown: its node has ended before it stored a result"}
+        node: {type: string, description: "the node that ran it, if it comes from the history. There, it has the first 100 failures and no file, and `result.omitted` names the members of the result that were too large"}
         phase: {type: string}
         by: {type: string}
         requestId: {type: string}

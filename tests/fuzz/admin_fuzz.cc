@@ -18,6 +18,7 @@
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -43,12 +44,24 @@ void require(bool holds, const goakt::server::Request& request,
   std::abort();
 }
 
+// The node stores the history of its operations here.
+struct DataFolder {
+  DataFolder() {
+    if (::mkdtemp(path.data()) == nullptr) std::abort();
+  }
+
+  ~DataFolder() { std::filesystem::remove_all(path); }
+
+  std::string path = (std::filesystem::temp_directory_path() / "goakt-fuzz-XXXXXX").string();
+};
+
 struct Target {
   Target() {
     goakt::Kinds kinds;
     goakt::Plugin plugin(kinds, "fuzz");
     plugin.actor<Sink>("sink");
-    const auto settings = goakt::config::Settings::load({{"remoting.enabled", "false"}}, {});
+    const auto settings = goakt::config::Settings::load(
+        {{"remoting.enabled", "false"}, {"data.dir", folder.path}}, {});
     if (!settings) std::abort();
     auto made = goakt::node::Node::create(*settings, std::move(kinds));
     if (!made) std::abort();
@@ -63,6 +76,7 @@ struct Target {
     }
   }
 
+  DataFolder folder;
   std::unique_ptr<goakt::node::Node> node;
   goakt::admin::AdminMetrics admin_metrics{16};
   goakt::admin::StreamPump pump{admin_metrics.streams};

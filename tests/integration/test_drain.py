@@ -416,7 +416,7 @@ def test_a_move_and_a_restarted_node_report_the_actors_of_a_failed_source(folder
         with cluster.start(2) as again:
             again.said("goaktd ready", times=2)
             assert outcomes(document(again, "op", "get", "--wait", drain, code=9)) == dict.fromkeys(names, "restarted")
-            again.ctl("op", "get", "--wait", finished, code=3)
+            assert outcomes(document(again, "op", "get", "--wait", finished)) == {"early0": "moved"}
 
             settle(first, second, again)
             spawn_busy(again, "slow")

@@ -1,114 +1,123 @@
-"""Tests the linearizability checker of test_partition.py: it must accept possible histories and reject impossible ones."""
-import itertools
-import random
+"""Tests what a cluster remembers beyond the end of its nodes: operations, failed members and crashes."""
+import contextlib
+import json
+import sqlite3
+import time
 
-from support.history import FREE, NEVER, Call, conflict, overlap
+import pytest
 
+from support import build
+from support.admin import create_actor, request
+from support.cluster import CRASH_DETECTION, Cluster, failed_members, rows
+from support.crashes import is_ready, verdicts
+from support.node import Node
+from support.postgres import Postgres
+from support.waiting import becomes, eventually
 
-def claim(actor, begin, end):
-    return Call("claim", actor, begin, end)
-
-
-def reject(begin, end):
-    return Call("reject", FREE, begin, end)
-
-
-def release(actor, begin, end):
-    return Call("release", actor, begin, end)
-
-
-def find(actor, begin, end):
-    return Call("find", actor, begin, end)
+FLAGS = ("--demo.kinds=true", "--shutdown.linger=1ms")
+FORMER_CRASH_LOG = "goakt.registry/goakt/goaktd.crashes"
 
 
-class TestPossibleHistories:
-    def check(self, *calls):
-        assert conflict(calls) is None
-
-    def test_nothing(self):
-        self.check()
-
-    def test_one_call_after_the_other(self):
-        self.check(find(FREE, 0, 1), claim("a", 2, 3), find("a", 4, 5), reject(6, 7), release("a", 8, 9), find(FREE, 10, 11))
-
-    def test_concurrent_claims_with_one_winner(self):
-        self.check(claim("a", 0, 10), reject(0, 10), find(FREE, 1, 2), find("a", 3, 4))
-
-    def test_a_claim_during_a_release(self):
-        self.check(claim("a", 0, 1), release("a", 2, 10), claim("b", 3, 9), find("b", 11, 12))
-
-    def test_two_releases_at_the_same_time(self):
-        self.check(claim("a", 0, 1), release(FREE, 2, 4), release(FREE, 3, 5), claim("b", 6, 7))
-
-    def test_a_claim_with_an_unknown_outcome_may_have_succeeded(self):
-        self.check(claim("a", 0, NEVER), reject(5, 6), find("a", 7, 8))
-
-    def test_a_claim_with_an_unknown_outcome_may_have_failed(self):
-        self.check(claim("a", 0, NEVER), claim("b", 5, 6), find("b", 7, 8))
-
-    def test_an_actor_that_may_have_lost_its_name(self):
-        self.check(claim("a", 0, 1), release("a", 2, NEVER), find("a", 5, 6), claim("b", 7, 8))
-
-    def test_random_histories_of_a_correct_store(self):
-        for seed in range(200):
-            chance, owner, names, calls = random.Random(seed), FREE, itertools.count(), []
-            for time in range(60):
-                begin, end = time - chance.uniform(0, 5), time + chance.uniform(0, 5)
-                action = chance.randrange(3)
-                if action == 0 and owner is FREE:
-                    owner = next(names)
-                    calls.append(claim(owner, begin, end))
-                elif action == 0:
-                    calls.append(reject(begin, end))
-                elif action == 1 and owner is not FREE:
-                    calls.append(release(chance.choice([FREE, owner]), begin, chance.choice([end, NEVER])))
-                    owner = FREE
-                else:
-                    calls.append(find(owner, begin, end))
-            self.check(*calls)
+def start(stack, cluster, *numbers):
+    nodes = [stack.enter_context(cluster.start(number, f"--node.name=n{number}")) for number in numbers]
+    cluster.settled()
+    return nodes
 
 
-class TestImpossibleHistories:
-    def check(self, *calls):
-        assert conflict(calls) is not None
-
-    def test_two_winners(self):
-        self.check(claim("a", 0, 10), claim("b", 0, 10))
-
-    def test_no_winner(self):
-        self.check(reject(0, 10), reject(0, 10))
-
-    def test_a_former_owner_responds(self):
-        self.check(claim("a", 0, 1), release("a", 2, 3), claim("b", 4, 5), find("a", 6, 7))
-
-    def test_two_owners_respond_by_turns(self):
-        self.check(claim("a", 0, 1), release("a", 2, NEVER), claim("b", 3, 4), find("b", 5, 6), find("a", 7, 8))
-
-    def test_an_actor_is_not_found(self):
-        self.check(claim("a", 0, 1), find(FREE, 2, 3))
-
-    def test_a_released_name_cannot_be_claimed(self):
-        self.check(claim("a", 0, 1), release("a", 2, 3), reject(4, 5))
-
-    def test_a_stopped_actor_responds(self):
-        self.check(claim("a", 0, 1), release(FREE, 2, 3), find("a", 4, 5))
-
-    def test_an_owner_from_nowhere(self):
-        self.check(find("a", 0, 1))
-
-    def test_a_call_that_has_not_begun(self):
-        self.check(find("a", 0, 1), claim("a", 2, NEVER))
-
-    def test_one_wrong_answer_among_many(self):
-        calls = [claim("a", 0, 1), *(find("a", time, time + 3) for time in range(2, 200))]
-        assert conflict(calls) is None
-        self.check(*calls, find("b", 100, 101))
+def operations(node, kind):
+    return rows(node, "op", "list", "--type", kind)[0]
 
 
-class TestHandledMessages:
-    def test_one_actor_after_the_other(self):
-        assert overlap([]) is None
-        assert overlap([(3, "b"), (1, "a"), (2, "a"), (4, "b")]) is None
+def lost(operation):
+    return {(loss["what"], item["name"]) for loss in operation["result"]["losses"] for item in loss["items"]}
 
-    def test_two_actors_at_the_same_time(self):
-        assert overlap([(1, "a"), (2, "b"), (3, "a")]) is not None
+
+def test_operations_and_the_losses_of_a_shutdown_outlast_all_nodes(folder):
+    cluster = Cluster(folder, 2, *FLAGS, "--cluster.minimum-peers-quorum=1")
+    with contextlib.ExitStack() as stack:
+        [first] = start(stack, cluster, 0)
+        [second] = start(stack, cluster, 1)
+        for node, name in ((first, "last"), (second, "bound")):
+            create_actor(node, {"name": name, "kind": "demo.counter", "relocatable": False})
+        bundle = second.ctl("api", "POST", "/v1/debug/bundle", "-d", "{}", "--jq", ".id").strip()
+        first.ctl("op", "get", "--wait", bundle)
+        assert [one["node"] for one in operations(first, "debug.bundle")] == ["n1"], "it is listed once"
+        second.stop()
+        becomes(lambda: [one["state"] for one in operations(first, "node.drain")], ["succeeded"])
+        first.stop()
+
+        [again] = start(stack, cluster, 0)
+        [drain], [stop] = operations(again, "node.drain"), operations(again, "node.shutdown")
+        assert (drain["node"], drain["by"], lost(drain)) == ("n1", "shutdown", {("stopped", "bound")})
+        assert (stop["node"], lost(stop)) == ("n0", {("stopped", "last")})
+        found = json.loads(again.ctl("op", "get", "--wait", bundle, "-o", "json"))
+        assert (found["state"], found["by"], found["node"]) == ("succeeded", "socket", "n1")
+        assert request(again, "POST", f"/v1/operations/{bundle}/cancel", {})[0] == 409
+        assert [one["id"] for one in rows(again, "op", "list", "--node", "self")[0]] == [stop["id"]]
+
+
+def test_an_operation_whose_process_has_died_has_an_unknown_result(folder):
+    def alone():
+        return Node(folder, f"--plugin={build.plugin('durable_plugin')}", f"--state.sqlite.path={folder}/state.db", "--system.ask-timeout=5m")
+
+    with alone() as node:
+        node.ready().ctl("schedule", "create", "GoAktGrain.durable.counter/a", "--in", "1ms", "--type", "durable.Add", "--json", '{"then":"reject"}')
+        [letter] = eventually("the dead letter", lambda: node.ctl("deadletter", "list", "-o", "name").split())
+        (folder / "hold-rejections").touch()
+        replay = node.ctl("deadletter", "replay", letter, "--detach").strip()
+        with contextlib.closing(sqlite3.connect(folder / "state.db")) as database:
+            eventually("the record", lambda: any(replay in line or replay.encode().hex().upper() in line for line in database.iterdump()))
+        node.kill()
+    with alone() as node:
+        eventually("the node is ready", lambda: is_ready(node))
+        [operation] = operations(node, "deadletter.replay")
+        assert (operation["id"], operation["state"], operation["by"], operation["cancellable"]) == (replay, "unknown", "socket", False)
+        assert "the result is unknown" in node.ctl("op", "get", "--wait", replay, code=7)
+        node.ctl("wait", f"op/{replay}", "--for", "succeeded", code=9)
+        assert rows(node, "op", "list", "--running")[0] == []
+
+
+def crashes_of_3_1(actor):
+    """Returns a crash log as that release has stored it, in which the actor is quarantined."""
+    now = time.time_ns()
+    return json.dumps([{"node": "127.0.0.1:1", "birthdate": now - number, "sequence": 1, "time": now - number, "ended": True, "actor": actor,
+                        "kind": "demo.echo", "cause": "SIGSEGV"} for number in (1, 2)])
+
+
+@pytest.mark.slow
+def test_the_quarantines_of_release_3_1_become_records(folder, etcd):
+    etcd.put(FORMER_CRASH_LOG, crashes_of_3_1("in-etcd"))
+    both = {"in-etcd": "quarantined", "in-file": "quarantined"}
+    cluster = Cluster(folder, 2, *FLAGS, *etcd.store_flags)
+    (folder / "data").mkdir()
+    (folder / "data" / "crashes-goakt.json").write_text(crashes_of_3_1("in-file"), encoding="utf-8")
+    with cluster.start(0, f"--data.dir={folder}/data") as node:
+        assert verdicts(node.ready()) == both
+        becomes(lambda: etcd.keys(FORMER_CRASH_LOG), [])
+    # This node has neither a file nor a peer.
+    with cluster.start(1) as node:
+        assert verdicts(node.ready()) == both
+
+
+@pytest.mark.slow
+def test_failures_and_releases_spread_while_the_database_is_down(folder):
+    (folder / "data").mkdir()
+    (folder / "data" / "crashes-goakt.json").write_text(crashes_of_3_1("poison"), encoding="utf-8")
+    with Postgres(folder) as database, contextlib.ExitStack() as stack:
+        cluster = Cluster(folder, 3, *FLAGS, f"--state.postgres.url={database.url}")
+        stack.enter_context(cluster.start(0, "--node.name=n0", f"--data.dir={folder}/data"))
+        second, third = start(stack, cluster, 1, 2)
+        first = cluster.started[0]
+        becomes(lambda: verdicts(second), {"poison": "quarantined"})
+        database.stop()
+
+        first.ctl("quarantine", "release", "poison")
+        assert verdicts(second) == {}
+        position = {"node": "n0", "birthdate": "2026-01-01T00:00:00.000Z", "run": "first"}
+        assert request(first, "PUT", "/v1/cluster/roll?revision=0", position)[1]["code"] == "state-unavailable"
+        third.kill()
+        for node in (first, second):
+            eventually("the failure", lambda node=node: "n2" in failed_members(node), CRASH_DETECTION)
+        first.ctl("node", "forget", "n2")
+        assert not failed_members(first)
+        eventually("it is forgotten everywhere", lambda: not failed_members(second))

@@ -3,6 +3,7 @@
 #include "goakt/base/text.h"
 #include "output/schema.h"
 #include "output/text.h"
+#include "requests/operation.h"
 
 #include <algorithm>
 #include <array>
@@ -172,9 +173,7 @@ bool Condition::is_met(const Json* object) const {
 
 bool Condition::is_possible(const Json* object) const {
   if (!object || is_met(object)) return true;
-  if (object->text("kind") != "Operation") return true;
-  const std::string state = object->text("state");
-  return state != "failed" && state != "cancelled" && state != "partial" && state != "succeeded";
+  return object->text("kind") != "Operation" || !is_finished(*object);
 }
 
 }  // namespace goaktctl

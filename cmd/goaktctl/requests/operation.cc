@@ -136,12 +136,14 @@ void hint_at_cordon(Session& session, const Json& drain) {
 
 bool is_finished(const Json& operation) {
   const std::string state = operation.text("state");
-  return state == "succeeded" || state == "failed" || state == "partial" || state == "cancelled";
+  return state == "succeeded" || state == "failed" || state == "partial" || state == "cancelled" ||
+         state == "unknown";
 }
 
 int exit_of_operation(const Json& operation) {
   const std::string state = operation.text("state");
   if (state == "succeeded") return Exit::ok;
+  if (state == "unknown") return Exit::outcome_unknown;
   return state == "partial" ? Exit::partial : Exit::impossible;
 }
 

@@ -11,9 +11,10 @@ namespace goaktctl {
 
 // An operation is long-running work on a node. It continues when goaktctl exits.
 
-// Returns true if the operation has succeeded, failed or been cancelled.
+// Returns true if the operation has succeeded, failed, been cancelled or lost its node.
 bool is_finished(const Json& operation);
-// Returns the exit code for the final state: 0, 9 (failed or cancelled) or 10 (partial).
+// Returns the exit code for the final state: 0, 7 (unknown), 9 (failed or cancelled) or 10
+// (partial).
 int exit_of_operation(const Json& operation);
 
 // Starts an operation by a POST request, shows its progress and waits until it has finished, unless

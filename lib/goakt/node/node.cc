@@ -36,6 +36,7 @@
 #include "goakt/node/lease_keeper.h"
 #include "goakt/node/marks_keeper.h"
 #include "goakt/node/operations/maintenance.h"
+#include "goakt/node/operations/operation_history.h"
 #include "goakt/node/remoting.h"
 #include "goakt/node/state_engine.h"
 #include "goakt/node/store_admission.h"
@@ -249,10 +250,12 @@ Node::Node(const config::Settings& settings, NodeOptions options, Dependencies d
              serve_peers(remoting_.get(), *system_, *services_, *audit_log_)),
       health_(local_, *lifecycle_, *application_),
       spawner_(local_, *services_->placer()),
+      history_(std::make_unique<operations::OperationHistory>(tag_of_operations(settings, local_))),
       operations_(tag_of_operations(settings, local_),
                   [this](const operations::OperationStatus& status) {
                     events_.add("operation.changed", "",
                                 status.id + " " + std::string(to_string(status.state)));
+                    history_->note(status, local_.name());
                   }),
       stages_(options_.log) {
   services_->view()->names().add(

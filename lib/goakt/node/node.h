@@ -48,6 +48,10 @@ class AuditLog;
 class TraceExporter;
 }  // namespace goakt::telemetry
 
+namespace goakt::operations {
+class OperationHistory;
+}
+
 namespace goakt::plugin {
 class Application;
 }
@@ -195,6 +199,7 @@ class GOAKT_INTERNAL_API Node {
   Status open_services();
   Status open_services_alone();
   void share_crash_log();
+  void open_roster();
   void start_maintenance();
   void publish_cluster();
   void start_datacenters();
@@ -238,6 +243,7 @@ class GOAKT_INTERNAL_API Node {
   std::unique_ptr<CrashLogStore> crashes_;
   std::unique_ptr<crdt::SnapshotFile> snapshots_;
   std::unique_ptr<operations::Maintenance> maintenance_;
+  std::unique_ptr<operations::OperationHistory> history_;
   operations::Operations operations_;  // running operations use everything above
   // These outlast stop(), because requests of the admin API may still wait for their tasks.
   std::unique_ptr<TaskThread> bulk_;

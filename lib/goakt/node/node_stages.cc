@@ -34,6 +34,7 @@
 #include "goakt/node/node.h"
 #include "goakt/node/operations/ending_schedules.h"
 #include "goakt/node/operations/maintenance.h"
+#include "goakt/node/operations/operation_history.h"
 #include "goakt/node/remoting.h"
 #include "goakt/node/state_engine.h"
 #include "goakt/node/store_admission.h"
@@ -110,6 +111,9 @@ Status Node::start() {
       only_if(is_member, {"maintenance", [this] { start_maintenance(); }}),
       only_if(is_member, {"placement", [this] { return services_->start_placement(stages_); }}),
       actors,
+      // The connection to the database closes with the actor system.
+      {"history", [this] { history_->open(*services_->records(), bulk_->executor()); },
+       [this] { history_->flush(); }},
       only_if(is_member, {"forwarding", {}, [this] { maintenance_->finish_forwarding(); }}),
       {"crash note", {}, [this] { crashes_->note_stop(); }},
       only_if(is_member, {"hand-over", {}, [this] { services_->hand_over(); }}),
@@ -143,10 +147,11 @@ Status Node::join_cluster() {
       only_if(has_lease, {"server", [this] { return lease_->await_server(keep_waiting_); }}),
       {"discovery", [this] { return start_discovery(); }, [this] { peer_finder_->stop(); }},
       {"membership", [this] { return join(); }, [this] { leave(); }},
-      {"roster", [this] { follow_members(); }},
+      {"members", [this] { follow_members(); }},
       // Actors may send messages through the gateways until they have stopped.
       only_if(datacenters_ != nullptr, {"gateways", {}, [this] { stop_datacenters(); }}),
       {"registry", [this] { return open_services(); }},
+      {"roster", [this] { open_roster(); }},
       {"crash log", [this] { share_crash_log(); }},
   });
 }
@@ -277,13 +282,6 @@ void Node::follow_members() {
   store_admission_->open(
       {services_->view(), services_->states(), remoting_->shared_client(), store_->etcd});
   bulk_ = std::make_unique<TaskThread>("goakt-bulk", ThreadRole::shared);
-  roster_ = std::make_unique<cluster::Roster>(*services_->view(), services_->states(),
-                                              remoting_->client(), RemoteAccess(*system_).clock());
-  const auto update = [this, bulk = bulk_->executor()] {
-    bulk(Duration::zero(), [this] { roster_->members(); });
-  };
-  services_->view()->on_change(update);
-  update();
   if (const config::Settings settings = reloader_.settings();
       relies_on_majority(settings, services_->self()))
     keep_cluster_size(settings, services_->view(), bulk_->executor(),
@@ -319,8 +317,23 @@ Status Node::open_services() {
                          stages_);
 }
 
+void Node::open_roster() {
+  records::Records& stored = *services_->records();
+  roster_ = std::make_unique<cluster::Roster>(*services_->view(), stored,
+                                              RemoteAccess(*system_).clock(), bulk_->executor());
+  const auto update = [this, bulk = bulk_->executor()] {
+    bulk(Duration::zero(), [this] { roster_->members(); });
+  };
+  services_->view()->on_change(update);
+  stored.follow([update](const records::Snapshot& before, const records::Snapshot& after) {
+    if (!after.changed_keys(cluster::kFailedMembers.name, before).empty()) update();
+  });
+  update();
+}
+
 void Node::share_crash_log() {
-  crashes_->join({services_->view(), remoting_->shared_client(), store_->store});
+  crashes_->join({services_->view(), remoting_->shared_client(), services_->records()},
+                 store_->store);
 }
 
 void Node::publish_cluster() {

@@ -239,7 +239,7 @@ void rebalance_by_work_has_no_successor(Deployment& cluster) {
     const Reply reply = node->get("/v1/operations?type=placement.rebalance");
     if (reply.status != 200) violation("the operations are not listed: " + reply.text());
     for (const goakt::Json& operation : reply.body.items("items"))
-      if (operation.text("state") != "failed")
+      if (operation.text("state") != "failed" && operation.text("state") != "unknown")
         violation(node->name() + " has continued the rebalance: " + reply.text());
   }
   work::finish(grains);

@@ -22,7 +22,9 @@ function RunningOperation({ id }: { id: string }) {
         <div class="outcome" role="status">
           <p>
             <Badge text={operation.state} />{" "}
-            {!operation.finishedAt && "It continues if you close this dialog."}
+            {!operation.finishedAt &&
+              operation.state !== "unknown" &&
+              "It continues if you close this dialog."}
           </p>
           <Progress operation={operation} />
           <Losses of={operation.result} />

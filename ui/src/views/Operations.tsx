@@ -81,7 +81,7 @@ export function Operations() {
               rows={items}
               rowKey={(operation) => operation.id}
               columns={COLUMNS}
-              empty="No operations in the last day."
+              empty="No operations in the last week."
             />
           )}
         </Loaded>

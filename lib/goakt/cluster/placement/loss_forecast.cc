@@ -119,12 +119,12 @@ void forecast_losses(Plan& plan, const Inventory& inventory, bool is_drain) {
 
 void add_losses_at_stop(const Inventory& inventory, LossReport& losses) {
   for (const PlacedActor& actor : inventory.actors) {
-    if (actor.is_relocatable)
-      add_stopped({LossKind::state, actor.name, "it is not moved, but restarted elsewhere"},
-                  inventory, losses);
-    else
-      add_stopped({LossKind::stopped, actor.name, std::string(actor.stays_because)}, inventory,
-                  losses);
+    const LossReport::Item own =
+        actor.is_relocatable
+            ? LossReport::Item{LossKind::state, actor.name,
+                               "it is not moved; another member starts it anew, if one remains"}
+            : LossReport::Item{LossKind::stopped, actor.name, std::string(actor.stays_because)};
+    add_to_plan(losses_at_stop(own, inventory), plan);
   }
   for (const wire::GrainLoad& load : inventory.own_grains) add_deactivated(load, losses);
 }

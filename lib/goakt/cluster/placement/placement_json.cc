@@ -6,7 +6,6 @@
 #include "goakt/durable/storage/marks/marks_json.h"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 // The JSON forms of the values of placement. Nodes of other versions read the keys, so do not

@@ -61,6 +61,8 @@ class GOAKT_INTERNAL_API Drainer {
   [[nodiscard]] OrProblem<void> check_no_drain() const;
   // Returns the number of the actors of this node that a drain would move.
   std::size_t count_movable_actors() const;
+  // Adds what would be lost if the node stopped now.
+  void add_losses_at_stop(cluster::LossReport& losses) const;
   // Cancels the drain that is running, without waiting for it.
   void cancel();
   // Refuses further requests, and ends the drain that is running.
@@ -77,8 +79,6 @@ class GOAKT_INTERNAL_API Drainer {
   // Returns the actors and, if the request names targets, the grains, which then move like actors.
   std::vector<cluster::PlacedActor> moving_by_name(const DrainRequest& request) const;
   std::vector<cluster::PlacedActor> local_actors() const;
-  // Adds what would be lost if the node stopped now.
-  void add_losses_at_stop(cluster::LossReport& losses) const;
   cluster::MoveJob job_for(const DrainRequest& request) const;
   void log_end(const Operation& operation, const Status& ended, std::uint64_t tells) const;
 

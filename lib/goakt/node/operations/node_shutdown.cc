@@ -11,6 +11,7 @@
 #include "goakt/cluster/timing.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/node/operations/internal/waiting_tells.h"
+#include "goakt/node/operations/move_operation.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -23,26 +24,27 @@ bool NodeShutdown::is_another_in_service() const {
   return std::ranges::any_of(view.peers(), cluster::is_in_service);
 }
 
-coro::Task<> NodeShutdown::drain(const Cause& cause) {
+coro::Task<bool> NodeShutdown::drain(const Cause& cause) {
   const config::Settings settings = deps_.settings();
   const cluster::ClusterView view = deps_.view.get();
   if (!settings.get(config::kShutdownDrain) || !deps_.system.is_running() || view.peers().empty())
-    co_return;
+    co_return false;
   if (LocalActors(deps_.system).are_actors_paused() || !view.has_quorum() ||
       !is_another_in_service()) {
     if (deps_.system.num_actors() != 0)
       deps_.log.warn("the node stops without a drain, because no member can take its actors now",
                      {{"remaining", drainer_.count_movable_actors()}});
-    co_return;
+    co_return false;
   }
   const cluster::MoveLimits limits{.grace = settings.get(config::kShutdownActorGrace),
                                    .deadline = settings.get(config::kShutdownDrainTimeout)};
+  const bool drains = !skipped_.stop_requested();
   bool has_succeeded = false;
-  if (!skipped_.stop_requested())
-    has_succeeded = co_await drainer_.drain_for_shutdown(cause, limits);
+  if (drains) has_succeeded = co_await drainer_.drain_for_shutdown(cause, limits);
   // If all other members stop too, there was no place for the actors.
   is_drain_incomplete_ =
       !has_succeeded && is_another_in_service() && drainer_.count_movable_actors() != 0;
+  co_return drains;
 }
 
 coro::Task<> NodeShutdown::prepare() {
@@ -54,7 +56,10 @@ coro::Task<> NodeShutdown::prepare() {
   const bool was_requested = drainer_.has_decided_to_leave();
   const GrainAccess grains(deps_.system);
   const bool had_grains = grains.count() != 0;
-  if (!was_requested) co_await drain(cause);
+  if (!was_requested) {
+    const bool has_drained = co_await drain(cause);
+    if (!has_drained && deps_.system.is_running()) losses_ = drainer_.forecast_stop(losses_).losses;
+  }
   // Other members send to the former grains of this node until it has forwarded a message of
   // theirs.
   const bool has_drained_grains = had_grains && grains.count() == 0;
@@ -77,6 +82,8 @@ coro::Task<> NodeShutdown::finish_forwarding() {
   if (tells != 0) {
     deps_.log.warn("the node stops before all tells were delivered; they may be lost",
                    {{"tells", tells}});
+    losses_.add(cluster::LossReport::Item{cluster::LossReport::Kind::messages, "",
+                                          "the node stopped before it had delivered them", tells});
     const cluster::ClusterView view = deps_.view.get();
     if (!view.peers().empty()) is_drain_incomplete_ = true;
   } else if (!quiet) {
@@ -84,6 +91,12 @@ coro::Task<> NodeShutdown::finish_forwarding() {
     if (!quiet)
       deps_.log.warn(
           "this node still forwards messages to actors that have moved; some may be lost");
+  }
+  if (!losses_.empty()) {
+    const OperationPtr stop = deps_.operations.begin(
+        {"node.shutdown", deps_.view.name_of(deps_.view.self_id()), "shutdown", ""});
+    report_losses(*stop, losses_);
+    deps_.operations.finish(*stop, Status());
   }
   skipped_.request_stop();  // Nothing is left to skip.
 }

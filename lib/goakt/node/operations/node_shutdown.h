@@ -2,6 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/cluster/placement/loss_report.h"
 #include "goakt/node/operations/dependencies.h"
 #include "goakt/node/operations/drainer.h"
 #include "goakt/node/operations/operation_runner.h"
@@ -38,7 +39,8 @@ class GOAKT_INTERNAL_API NodeShutdown {
   bool is_drain_incomplete() const { return is_drain_incomplete_; }
 
  private:
-  coro::Task<> drain(const Cause& cause);
+  // Returns false if there has been no drain.
+  coro::Task<bool> drain(const Cause& cause);
   bool is_another_in_service() const;
 
   const Dependencies& deps_;
@@ -47,8 +49,10 @@ class GOAKT_INTERNAL_API NodeShutdown {
   Drainer& drainer_;
   std::atomic<bool> is_drain_incomplete_{false};
   std::stop_source skipped_;
-  // It belongs to the strand.
+  // These belong to the strand.
   std::optional<TimePoint> began_;
+  // What no drain has reported. It becomes the result of an operation "node.shutdown".
+  cluster::LossReport losses_;
 };
 
 }  // namespace goakt::operations

@@ -1,5 +1,6 @@
 #include "goakt/node/operations/operations.h"
 
+#include "goakt/base/assert.h"
 #include "goakt/base/hash.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/uuid.h"
@@ -12,8 +13,8 @@ namespace goakt::operations {
 
 namespace {
 
-constexpr std::array<std::string_view, 7> kStates{"pending", "running", "cancelling", "succeeded",
-                                                  "failed",  "partial", "cancelled"};
+constexpr std::array<std::string_view, 8> kStates{"pending", "running", "cancelling", "succeeded",
+                                                  "failed",  "partial", "cancelled",  "unknown"};
 
 WallTime now() {
   return SystemClock::instance().wall();
@@ -35,6 +36,7 @@ OperationStatus::OperationStatus(const OperationStatus& other)
       target(other.target),
       by(other.by),
       request_id(other.request_id),
+      node(other.node),
       state(other.state),
       phase(other.phase),
       created(other.created),
@@ -57,6 +59,17 @@ void Operation::update(Change change) {
   MutexLock lock(mutex_);
   change(state_);
   ++state_.status.version;
+}
+
+OperationPtr Operation::restore(OperationStatus status) {
+  GOAKT_ASSERT(is_finished(status.state));
+  auto operation = std::make_shared<Operation>();
+  operation->id_ = status.id;
+  operation->update([&](State& state) {
+    state.failures = status.failures;
+    state.status = std::move(status);
+  });
+  return operation;
 }
 
 bool Operation::commit() {

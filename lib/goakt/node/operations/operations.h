@@ -29,6 +29,7 @@ enum class OperationState : std::uint8_t {
   failed,
   partial,  // some items failed
   cancelled,
+  unknown,  // its node has ended first
 };
 
 // The state as the admin API writes it: "running".
@@ -50,6 +51,7 @@ struct OperationStatus {
   std::string target;  // the actor or node that the operation is about
   std::string by;      // the caller who started it
   std::string request_id;
+  std::string node;  // the name of the node that ran it; set only by the OperationHistory
   OperationState state = OperationState::pending;
   std::string phase;
   WallTime created;
@@ -79,6 +81,9 @@ class Operations;
 // its progress here, and operators inspect and cancel it. Thread-safe.
 class GOAKT_INTERNAL_API Operation {
  public:
+  // Returns an operation that has ended in another process.
+  static std::shared_ptr<Operation> restore(OperationStatus status);
+
   const std::string& id() const { return id_; }
 
   // -- for the work
@@ -151,7 +156,8 @@ struct OperationRequest {
 };
 
 // The table of a node's long-running tasks (see Operation), through which operators follow and
-// cancel them. Finished operations are kept for inspection.
+// cancel them. Finished operations are kept for inspection, and OperationHistory keeps them beyond
+// the end of the process.
 //
 // A task that blocks, such as a backup, gets a thread from start(). Drains, rebalances and moves
 // need no such thread, because OperationRunner runs them as coroutines. Thread-safe.
@@ -175,6 +181,8 @@ class GOAKT_INTERNAL_API Operations {
 
   // Returns the tag of the member of a cluster with that remoting address, HOST:PORT.
   static std::string member_tag(std::string_view remoting_address);
+
+  const std::string& owner_tag() const { return owner_tag_; }
 
   // The body of an operation. If it returns an error, the operation has failed, unless it was
   // cancelled.

@@ -41,6 +41,7 @@ class Running {
     config::Settings::KeyValues given{{"admin.listen", "127.0.0.1:0"},
                                       {"admin.socket", folder_ / "admin.sock"},
                                       {"admin.rate", "0"},
+                                      {"data.dir", folder_ / "data"},
                                       {"remoting.enabled", "false"}};
     given.insert(given.end(), more.begin(), more.end());
     settings_ = must(config::Settings::load(config::Sources{.flags = given, .check_files = false}));

@@ -1,5 +1,8 @@
+#include "goakt/base/async/block_on.h"
+#include "goakt/cluster/records/records.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
+#include "goakt/node/operations/operation_history.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/cursor.h"
 #include "goakt/server/admin/resources/operation_json.h"
@@ -8,7 +11,10 @@
 #include "goakt/server/admin/routes/routes.h"
 #include "goakt/server/common/query.h"
 
+#include <algorithm>
 #include <chrono>
+#include <functional>
+#include <set>
 
 namespace goakt::admin {
 
@@ -21,7 +27,7 @@ Json progress_json(const OperationStatus& status) {
   Json json;
   json.set("total", status.total).set("done", status.done);
   json.set("failed", status.failed).set("skipped", status.skipped);
-  if (!status.started) return json;
+  if (!status.started || status.state == operations::OperationState::unknown) return json;
   const WallTime end = status.finished.value_or(SystemClock::instance().wall());
   const double seconds = std::chrono::duration<double>(end - *status.started).count();
   if (seconds <= 0 || status.done == 0) return json;
@@ -64,6 +70,7 @@ Json operation_json(const OperationStatus& status, Role role) {
   Json json;
   json.set("kind", "Operation").set("id", status.id).set("type", status.type);
   json.set("target", status.target).set("state", to_string(status.state));
+  if (!status.node.empty()) json.set("node", status.node);
   if (!status.phase.empty()) json.set("phase", status.phase);
   json.set("by", status.by).set("requestId", status.request_id);
   json.set("createdAt", time_text(status.created));
@@ -104,16 +111,51 @@ StreamPump::Source operation_changes(const OperationPtr& operation, Role role) {
   };
 }
 
-HandlerResult list_operations(const Request& request, operations::Operations& operations) {
+// The history is also shown while its store does not respond.
+records::Snapshot recent_records(const operations::LocalNode& node) {
+  records::Records& all = node.records();
+  return coro::block_on([&] { return all.fetch(); }, std::chrono::seconds(1))
+      .value_or(all.cached());
+}
+
+// Returns the operations of this node, also of its earlier processes, newest first. If all members
+// are asked, the one with the client adds those of the nodes that are not members any more.
+std::vector<OperationStatus> known_operations(const Request& request,
+                                              const operations::LocalNode& node,
+                                              const operations::Operations& operations) {
+  // An operation that begins between the two reads must not pass for that of an earlier process.
+  const records::Snapshot stored = recent_records(node);
+  std::vector<OperationStatus> known;
+  std::set<std::string> ids;
+  for (const OperationPtr& operation : operations.all()) {
+    known.push_back(operation->status());
+    ids.insert(operation->id());
+  }
+  std::set<std::string> peers;
+  const cluster::ClusterView view = node.view();
+  for (const cluster::Member& peer : view.peers())
+    peers.insert(operations::Operations::member_tag(peer.address().text()));
+  const bool adds_absent = !request.is_forwarded && !request.has_query("node");
+  const auto is_wanted = [&](const std::string& id, const std::string& owner) {
+    return !ids.contains(id) &&
+           (owner == operations.owner_tag() || (adds_absent && !peers.contains(owner)));
+  };
+  for (OperationStatus& past : operations::list_past_operations(stored, is_wanted))
+    known.push_back(std::move(past));
+  std::ranges::stable_sort(known, std::ranges::greater(), &OperationStatus::created);
+  return known;
+}
+
+HandlerResult list_operations(const Request& request, const operations::LocalNode& node,
+                              const operations::Operations& operations) {
   const auto limit = query_number(request, "limit", 100, 1, 1'000);
   if (!limit) return problem(limit.error());
   const bool running = query_flag(request, "running");
   const std::string_view state = request.query_value("state");
   const std::string_view type = request.query_value("type");
   Json items = Json::array();
-  for (const OperationPtr& operation : operations.all()) {
+  for (const OperationStatus& status : known_operations(request, node, operations)) {
     if (items.items().size() == static_cast<std::size_t>(*limit)) break;
-    const OperationStatus status = operation->status();
     if ((running && is_finished(status.state)) ||
         (!state.empty() && to_string(status.state) != state) ||
         (!type.empty() && status.type != type))
@@ -168,19 +210,23 @@ HandlerResult result(const OperationPtr& operation) {
   return response;
 }
 
-// Returns an operation of this node, or takes over that of a process that has failed.
+// Returns an operation of this node or of the history. If the process of a move has failed, this
+// node finds out what has become of the actors.
 tl::expected<OperationPtr, ProblemDetails> find_operation(const Request& request,
                                                           const operations::LocalNode& node,
                                                           operations::Operations& operations) {
   const std::string id(request.param("id"));
   if (OperationPtr own = operations.find(id)) return own;
-  ProblemDetails unknown(Problem::operation_not_found, "no operation \"" + id + "\" is known");
-  if (node.registry() == nullptr || !id.starts_with("op-")) return problem(std::move(unknown));
-  const auto recovered = node.registry()->maintenance.recover_moves(id);
-  if (!recovered) return problem(Problem::cluster_unavailable, recovered.error().detail());
-  if (*recovered) return *recovered;
-  return problem(
-      std::move(unknown).with_hint("finished operations are kept only while their node runs"));
+  auto past = operations::find_past_operation(recent_records(node), id);
+  if ((!past || past->state == operations::OperationState::unknown) && node.registry() != nullptr &&
+      id.starts_with("op-")) {
+    const auto recovered = node.registry()->maintenance.recover_moves(id);
+    if (!recovered) return problem(Problem::cluster_unavailable, recovered.error().detail());
+    if (*recovered) return *recovered;
+  }
+  if (past) return operations::Operation::restore(*std::move(past));
+  return problem(Problem::operation_not_found, "no operation \"" + id + "\" is known",
+                 "the history has the last 1,000 operations, for a week at most");
 }
 
 }  // namespace
@@ -194,8 +240,8 @@ void add_operation_routes(Router& router, const operations::LocalNode& node,
       return act(request, *operation);
     };
   };
-  router.add("GET", "/v1/operations", Role::viewer, [&operations](const Request& request) {
-    return list_operations(request, operations);
+  router.add("GET", "/v1/operations", Role::viewer, [&node, &operations](const Request& request) {
+    return list_operations(request, node, operations);
   });
   router
       .add("GET", "/v1/operations/{id}", Role::viewer,
