@@ -517,7 +517,7 @@ void ClusterServices::relay_events() {
 
 void ClusterServices::start_relocator() {
   relocator_ = std::make_unique<cluster::RelocationService>(system_, environment_.bulk,
-                                                            placement_dependencies());
+                                                            placement_dependencies(), *placement_);
   view_->on_change([this] { relocator_->wake(); });
 }
 

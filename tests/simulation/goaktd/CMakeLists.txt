@@ -87,7 +87,7 @@ goakt_planted_fault(former-members-not-counted cluster/members/start_majority.cc
   "2 * evidence.present <= evidence.former_size" "false" --restart-while-cut-off)
 goakt_planted_fault(clock-ends-session cluster/names/claims.cc
   "options_.is_of_peer(record->owner)" "false" --clock-jumps)
-goakt_planted_fault(coordinator-never-changes cluster/placement/relocator.cc
+goakt_planted_fault(coordinator-never-changes cluster/placement/io/relocator.cc
   "!has_stalled" "true" --coordinator-cut-off)
 
 # Singletons and roles.

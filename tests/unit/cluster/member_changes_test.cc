@@ -3,7 +3,8 @@
 
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/names/registry.h"
-#include "goakt/cluster/placement/relocator.h"
+#include "goakt/cluster/placement/io/placement_service.h"
+#include "goakt/cluster/placement/io/relocator.h"
 #include "goakt/cluster/store/io/map_store.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
@@ -61,8 +62,8 @@ class Deployment final : private wire::RpcClient {
     options.trusts_gossip = true;
     options.activate_grain = [](const GrainId&, const auto& done) { done(Status()); };
     wire::RpcClient& peers = *this;
-    relocator_ =
-        std::make_unique<Relocator>(map_.clock(), executor(), store(), peers, std::move(options));
+    relocator_ = std::make_unique<Relocator>(map_.clock(), executor(), store(), peers, placement_,
+                                             std::move(options));
     int claimed = 0;
     for (int grain = 0; grain < grains; ++grain) {
       nodes_.at(1 + grain % 3)
@@ -238,6 +239,7 @@ class Deployment final : private wire::RpcClient {
   std::vector<cluster::Member> members_;
   std::map<int, Node> nodes_;
   std::set<int> running_;
+  PlacementService placement_{nullptr};
   std::unique_ptr<Relocator> relocator_;
 };
 

@@ -387,7 +387,7 @@ Result<Pid> start_reserved(System& system, Cell& parent, const Reserved& reserve
 void start_independently(std::size_t count, const std::function<void(std::size_t)>& start,
                          const std::function<void()>& await_claims) {
   constexpr auto kMaxWait = std::chrono::milliseconds(20);
-  // At least the actors in one request of a goaktd (cluster::Relocation::kMaxBatch).
+  // At least the actors in one request of a goaktd (cluster::StartJob::kMaxBatch).
   constexpr std::size_t kMaxThreads = 500;
   const std::size_t limit = std::min(count, kMaxThreads);
   std::atomic<std::size_t> next{0};

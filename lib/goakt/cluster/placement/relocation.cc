@@ -1,6 +1,6 @@
 #include "goakt/cluster/placement/relocation.h"
 
-#include "goakt/cluster/placement/planner.h"
+#include "goakt/base/assert.h"
 #include "goakt/cluster/store/owner_label.h"
 #include "goakt/cluster/timing.h"
 
@@ -20,7 +20,7 @@ std::map<NodeAddress, std::size_t> Relocation::update(
   std::unordered_map<std::string, Missing> missing;
   // What has not been sent is planned again, and so is what a member that has left was to start.
   due_.clear();
-  backlog_.clear();
+  backlog_ = 0;
   std::erase_if(requests_,
                 [&](const auto& item) { return !owners_.is_member(item.second.target); });
   for (const StoreEntry& entry : records) {
@@ -78,58 +78,40 @@ std::map<NodeAddress, std::size_t> Relocation::update(
   return departed;
 }
 
-std::vector<Relocation::Batch> Relocation::next(std::vector<Host> targets,
-                                                const PlacementRules& rules, TimePoint now) {
-  struct Filling {
-    Batch* batch = nullptr;
-    std::size_t bytes = 0;
-  };
-
+Inventory Relocation::take_due(std::vector<Host> targets) {
+  targets_ = targets;
+  backlog_ = due_.size();
   Inventory inventory{std::move(targets)};
   for (const std::string& name : std::exchange(due_, {}))
     inventory.actors.push_back(missing_.at(name).placed);
-  const Plan planned = plan({}, rules, inventory);
-  for (const PlannedMove& start : planned.blocked)
-    fail(start.name, missing_.at(start.name), start.reason, now);
-
-  // By target and node that has left.
-  std::map<std::pair<const Host*, NodeAddress>, Filling> filling;
-  for (const PlannedMove& start : planned.starts) {
-    const std::string& name = start.name;
-    Missing& actor = missing_.at(name);
-    PlacedActor& placed = actor.placed;
-    const Host& target = *std::ranges::find(inventory.hosts, start.to, &Host::id);
-    const NodeAddress& node = target.address();
-    actor.target_id = target.id;
-    actor.target_name = target.name;
-    // All eligible members have failed, so each of them gets another attempt.
-    if (placed.failed_targets.contains(actor.target_id)) placed.failed_targets.clear();
-    auto& [batch, bytes] = filling[{&target, actor.departed}];
-    bytes += actor.value.size();
-    if (batch == nullptr || batch->names.size() == kMaxBatch || bytes > max_bytes_) {
-      batch = &backlog_[node].emplace_back(Batch{++last_batch_, node, actor.departed, {}, {}});
-      bytes = actor.value.size();
-    }
-    actor.batch = batch->id;
-    batch->names.push_back(name);
-    batch->records.push_back(actor.value);
-  }
-  return next(now);
+  return inventory;
 }
 
-std::vector<Relocation::Batch> Relocation::next(TimePoint now) {
-  std::unordered_map<NodeAddress, std::size_t> open;
-  for (const auto& [id, request] : requests_)
-    if (now - request.sent_at < kSlowStartTime) ++open[request.target];
-  std::vector<Batch> batches;
-  for (auto& [target, queue] : backlog_) {
-    for (; !queue.empty() && open[target]++ < kParallelBatches; queue.pop_front()) {
-      requests_.emplace(queue.front().id, Request{target, now});
-      batches.push_back(std::move(queue.front()));
-    }
+void Relocation::block(const std::vector<PlannedMove>& blocked, TimePoint now) {
+  GOAKT_ASSERT(blocked.size() <= backlog_);
+  backlog_ -= blocked.size();
+  for (const PlannedMove& start : blocked)
+    fail(start.name, missing_.at(start.name), start.reason, now);
+}
+
+Relocation::Batch Relocation::begin(const MemberId& to, std::vector<std::string> names,
+                                    TimePoint now) {
+  const auto target = std::ranges::find(targets_, to, &Host::id);
+  GOAKT_ASSERT(target != targets_.end() && !names.empty() && names.size() <= backlog_);
+  backlog_ -= names.size();
+  Batch batch{++last_batch_, target->address(), departed_node_of(names.front()), {}, {}};
+  batch.names = std::move(names);
+  requests_.emplace(batch.id, Request{batch.target, now});
+  for (const std::string& name : batch.names) {
+    Missing& actor = missing_.at(name);
+    actor.batch = batch.id;
+    actor.target_id = to;
+    actor.target_name = target->name;
+    // All eligible members have failed, so each of them gets another attempt.
+    if (actor.placed.failed_targets.contains(to)) actor.placed.failed_targets.clear();
+    batch.records.push_back(actor.value);
   }
-  std::erase_if(backlog_, [](const auto& item) { return item.second.empty(); });
-  return batches;
+  return batch;
 }
 
 std::vector<std::string> Relocation::finish(const Batch& batch,
@@ -187,6 +169,7 @@ std::vector<Relocation::Failure> Relocation::first_missing(std::size_t limit, Ti
     std::string reason = actor.reason;
     if (is_slow || (reason.empty() && actor.batch != 0))
       reason = actor.target_id.text() + " has not confirmed the start yet";
+    if (reason.empty() && has_backlog()) reason = "it waits for the starts of other actors";
     if (reason.empty()) reason = "no member that accepts actors has responded";
     actors.push_back({name, std::move(reason)});
   }
@@ -218,7 +201,7 @@ std::vector<Relocation::Summary> Relocation::take_summaries() {
 
 void Relocation::clear() {
   const std::uint64_t last_batch = last_batch_;
-  *this = Relocation(max_bytes_);
+  *this = Relocation();
   // The response to an open request must not be taken for that to a later one.
   last_batch_ = last_batch;
 }

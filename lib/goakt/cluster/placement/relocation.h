@@ -3,16 +3,13 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/cluster/names/owners.h"
-#include "goakt/cluster/placement/choose_node.h"
+#include "goakt/cluster/placement/planner.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/remote/wire/member_requests.h"
 
-#include <algorithm>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -21,8 +18,8 @@
 
 namespace goakt::cluster {
 
-// Plans the relocation of actors: it decides which actors must be restarted because their node has
-// left or failed, and on which members.
+// Decides which actors must be restarted because their node has left or failed. They are the
+// Inventory of a MoveJob, which chooses their members and starts them.
 //
 // An actor needs relocation while its registry record refers to a session that has ended, and the
 // member that restarts the actor replaces that record. All lasting state is thus in the registry,
@@ -38,17 +35,10 @@ namespace goakt::cluster {
 // An actor that is in quarantine or in a hold-off after a crash is not started. It is reported as a
 // Failure, like an actor that no member can start.
 //
-// This class does no I/O: the caller reads the registry, queries the members and sends the
-// requests. Not thread-safe.
+// This class does no I/O: the caller reads the registry, queries the members and executes the job.
+// Not thread-safe.
 class GOAKT_INTERNAL_API Relocation {
  public:
-  // Maximum number of actors in one request.
-  static constexpr std::size_t kMaxBatch = 500;
-  // Maximum size of the records in one request. A larger record has a request of its own.
-  static constexpr std::size_t kMaxBatchBytes = std::size_t{1024} * 1024;
-  // So many requests are made to a member at the same time.
-  static constexpr std::size_t kParallelBatches = 4;
-
   // A request that asks one member to start some of the actors of a departed node.
   struct Batch {
     std::uint64_t id = 0;
@@ -70,14 +60,10 @@ class GOAKT_INTERNAL_API Relocation {
     std::size_t lost_partitions = 0;
   };
 
-  Relocation() = default;
-
-  // For requests that must be smaller than kMaxBatchBytes.
-  explicit Relocation(std::size_t max_bytes) : max_bytes_(std::min(max_bytes, kMaxBatchBytes)) {}
-
   // Takes the entries of the store. `records` must have been read before `sessions`: an owner whose
   // session is missing has ended then. `present` has the remoting addresses of all members that are
-  // present. Returns the nodes that have left with actors, and their number.
+  // present. Returns the nodes that have left with actors, and their number. The last job must
+  // have been stopped.
   std::map<NodeAddress, std::size_t> update(const std::vector<StoreEntry>& records,
                                             const std::vector<StoreEntry>& sessions,
                                             const std::vector<NodeAddress>& present, TimePoint now,
@@ -106,14 +92,24 @@ class GOAKT_INTERNAL_API Relocation {
   // Chooses no members for them. The next update() finds them again if they are still missing.
   void postpone() { due_.clear(); }
 
-  // Returns true if requests wait until their members have answered earlier ones.
-  bool has_backlog() const { return !backlog_.empty(); }
+  // Returns true if the job has yet to send or to block some of its actors.
+  bool has_backlog() const { return backlog_ != 0; }
 
-  // Chooses the members for the actors that are due with plan(), and returns next(now).
-  // `targets` begin with the oldest member.
-  std::vector<Batch> next(std::vector<Host> targets, const PlacementRules& rules, TimePoint now);
-  // Returns the requests to send now.
-  std::vector<Batch> next(TimePoint now);
+  // -- For the job
+
+  // Returns the actors that are due. `targets` begin with the oldest member.
+  Inventory take_due(std::vector<Host> targets);
+  // Takes the Plan::blocked actors.
+  void block(const std::vector<PlannedMove>& blocked, TimePoint now);
+
+  const NodeAddress& departed_node_of(const std::string& name) const {
+    return missing_.at(name).departed;
+  }
+
+  const std::string& record_of(const std::string& name) const { return missing_.at(name).value; }
+
+  // Returns the request for these actors of one departed node, which is open from now on.
+  Batch begin(const MemberId& to, std::vector<std::string> names, TimePoint now);
   // The request has ended. `failures` are the actors that were not started. Returns the names of
   // the actors that this request has relocated.
   std::vector<std::string> finish(const Batch& batch, const std::vector<Failure>& failures,
@@ -167,12 +163,12 @@ class GOAKT_INTERNAL_API Relocation {
   // The actor is no longer missing.
   void count_out(const Missing& actor, bool is_relocated);
 
-  std::size_t max_bytes_ = kMaxBatchBytes;
   std::unordered_map<std::string, Missing> missing_;
   // The names of the missing actors that are in no batch, in the order of their records.
   std::vector<std::string> due_;
-  // The batches that have not been sent, by target. No queue is empty.
-  std::map<NodeAddress, std::deque<Batch>> backlog_;
+  // Those of the last job.
+  std::vector<Host> targets_;
+  std::size_t backlog_ = 0;
   // By the id of the batch.
   std::unordered_map<std::uint64_t, Request> requests_;
   std::uint64_t last_batch_ = 0;

@@ -62,11 +62,18 @@ struct Cluster {
 
   // Returns the actors by the member that should start them.
   std::map<NodeAddress, std::vector<std::string>> next() {
-    batches = relocation.next(targets, rules, now);
+    const Plan planned = plan({}, rules, relocation.take_due(targets));
+    relocation.block(planned.blocked, now);
+    std::map<MemberId, std::vector<std::string>> names;
+    for (const PlannedMove& start : planned.starts) names[start.to].push_back(start.name);
+    batches.clear();
     std::map<NodeAddress, std::vector<std::string>> chosen;
-    for (const auto& batch : batches)
-      chosen[batch.target].insert(chosen[batch.target].end(), batch.names.begin(),
-                                  batch.names.end());
+    for (const auto& [target, own] : names) {
+      CHECK(relocation.has_backlog());
+      batches.push_back(relocation.begin(target, own, now));
+      chosen[batches.back().target] = batches.back().names;
+    }
+    CHECK_FALSE(relocation.has_backlog());
     return chosen;
   }
 
@@ -325,41 +332,6 @@ TEST_CASE("a failure is reported by name, and tried again later") {
   summaries = cluster.relocation.take_summaries();
   REQUIRE(summaries.size() == 1);
   CHECK(summaries[0].relocated == 1);
-}
-
-TEST_CASE("a member gets a limited number of actors at a time") {
-  Cluster cluster;
-  const std::size_t limit = Relocation::kParallelBatches * Relocation::kMaxBatch;
-  const std::size_t count = 2 * limit + 1;
-  for (std::size_t i = 0; i < count; ++i) cluster.add("n" + std::to_string(i));
-  cluster.update();
-  for (const auto& [target, names] : cluster.next()) CHECK(names.size() == limit);
-  for (const auto& batch : cluster.batches) CHECK(batch.names.size() == Relocation::kMaxBatch);
-  CHECK(cluster.relocation.has_backlog());
-  CHECK(cluster.relocation.next(cluster.now).empty());
-  SUBCASE("a request ends") {
-    cluster.relocation.finish(cluster.batches[0], {}, cluster.now);
-  }
-  SUBCASE("the requests are slow") {
-    cluster.now += kSlowStartTime;
-  }
-  CHECK(cluster.relocation.next(cluster.now).size() == 1);
-  CHECK_FALSE(cluster.relocation.has_backlog());
-}
-
-TEST_CASE("requests are limited by bytes, and a record that is too large has its own") {
-  Cluster cluster;
-  cluster.targets.pop_back();
-  for (const char* name : {"1", "2", "3"}) cluster.add(name);
-  const std::size_t size = cluster.records[0].value.size();
-  cluster.add("4" + std::string(size + 1, 'x'));
-  cluster.add("5");
-  cluster.relocation = Relocation(2 * size);
-  cluster.update();
-  cluster.next();
-  std::vector<std::size_t> sizes;
-  for (const auto& batch : cluster.batches) sizes.push_back(batch.names.size());
-  CHECK(sizes == std::vector<std::size_t>{2, 1, 1, 1});
 }
 
 TEST_CASE("what another leader has started is done") {

@@ -1,9 +1,10 @@
-#include "goakt/cluster/placement/relocator.h"
+#include "goakt/cluster/placement/io/relocator.h"
 
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/cluster/go/adapter.h"
 #include "goakt/cluster/go/grain_record.h"
+#include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/wire/member_requests.h"
@@ -63,7 +64,8 @@ struct Leader final : wire::RpcClient {
     const auto post = [this](Duration delay, std::function<void()> task) {
       tasks.emplace(clock.now() + delay, std::move(task));
     };
-    relocator = std::make_unique<Relocator>(clock, post, store, *this, std::move(options));
+    relocator =
+        std::make_unique<Relocator>(clock, post, store, *this, placement, std::move(options));
   }
 
   void begin(const HostPort& to, std::shared_ptr<wire::AnyCall> open, Duration) override {
@@ -73,6 +75,7 @@ struct Leader final : wire::RpcClient {
       return kinds->done(std::vector<std::string>{"kind"});
     if (silent.contains(node)) return open->finish(fail(ErrorCode::unreachable));
     if (const auto* relocate = open->as<wire::Relocate>()) {
+      if (relocate->request.grains.empty()) sizes.push_back(relocate->request.actors.size());
       if (relocate->request.grains.empty()) return requests.push_back(relocate->done);
       return relocate->done(activate_grains(node, relocate->request));
     }
@@ -82,6 +85,8 @@ struct Leader final : wire::RpcClient {
       list->done(running[node]);
     }
   }
+
+  std::size_t max_batch_bytes() const override { return batch_bytes; }
 
   // As GoAkt does, it removes the record of each grain before it tries to activate it.
   std::vector<wire::NotRelocated> activate_grains(const NodeAddress& node,
@@ -166,6 +171,9 @@ struct Leader final : wire::RpcClient {
   std::map<NodeAddress, std::vector<Address>> running;
   std::function<void()> on_listing = [] {};
   std::multiset<std::string> activated;
+  std::size_t batch_bytes = StartJob::kMaxBatchBytes;
+  std::vector<std::size_t> sizes;  // of the requests
+  PlacementService placement{nullptr};
   std::unique_ptr<Relocator> relocator;
 };
 
@@ -182,6 +190,45 @@ TEST_CASE("the relocator does not wait for one start before it requests another"
   leader.requests[1](std::vector<wire::NotRelocated>());
   leader.run_for(1ms);
   CHECK(leader.relocated == std::vector<std::string>{"fast"});
+}
+
+TEST_CASE("a member gets a limited number of actors at a time") {
+  Leader leader;
+  const std::vector<std::size_t> sizes(StartJob::kParallelBatches, StartJob::kMaxBatch);
+  for (std::size_t i = 0; i <= StartJob::kParallelBatches * StartJob::kMaxBatch; ++i)
+    leader.abandon("n" + std::to_string(i));
+  leader.run_for(1s);
+  REQUIRE(leader.sizes == sizes);
+  SUBCASE("a request ends") {
+    const auto respond = leader.requests[0];
+    respond(std::vector<wire::NotRelocated>());
+    leader.run_for(1ms);
+  }
+  SUBCASE("the requests are slow") {
+    leader.run_for(kSlowStartTime);
+  }
+  CHECK(leader.sizes.at(sizes.size()) == 1);
+}
+
+TEST_CASE("requests are limited by bytes, and a record that is too large has its own") {
+  Leader leader;
+  for (const char* name : {"1", "2", "3", "5"}) leader.abandon(name);
+  const std::size_t size = leader.get(actor_key("1")).value.size();
+  leader.abandon("4" + std::string(size + 1, 'x'));
+  leader.batch_bytes = 2 * size;
+  leader.run_for(1s);
+  CHECK(leader.sizes == std::vector<std::size_t>{2, 1, 1, 1});
+}
+
+TEST_CASE("the relocator tries a start for as long as the record exists") {
+  Leader leader;
+  leader.abandon("x");
+  for (std::size_t attempt = 0; attempt < 5; ++attempt) {
+    leader.run_for(2 * kRetryReadInterval);
+    REQUIRE(leader.requests.size() == attempt + 1);
+    const auto respond = leader.requests.back();
+    respond(std::vector<wire::NotRelocated>{{"x", "its pre_start has failed"}});
+  }
 }
 
 TEST_CASE("the relocator begins only when the members are settled and have their quorum") {

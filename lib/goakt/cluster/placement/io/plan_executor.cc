@@ -4,10 +4,13 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/loss_forecast.h"
+#include "goakt/cluster/timing.h"
 
 #include <algorithm>
 #include <chrono>
+#include <deque>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <span>
@@ -37,6 +40,32 @@ coro::Task<Result<std::optional<MemberId>>> offer_named_grain(const PlacementSer
   auto lookup = placement.find_actors(planned.request.names.front());
   const Result<std::vector<PlacedActor>> found = co_await lookup;
   co_return std::optional(found && !found->empty() ? found->front().node : MemberId());
+}
+
+// Returns the batches by their targets.
+std::map<MemberId, std::deque<MoveBatch>> batches_of_starts(const Plan& plan, const StartJob& job) {
+  std::map<MemberId, std::deque<MoveBatch>> queues;
+  // By target and group: the last batch, and its size in bytes.
+  std::map<std::pair<MemberId, std::string>, std::pair<MoveBatch*, std::size_t>> filling;
+  const std::size_t max_bytes = std::min(job.max_bytes, StartJob::kMaxBatchBytes);
+  for (const PlannedMove& start : plan.starts) {
+    const StartJob::Item item = job.describe(start.name);
+    auto& [batch, bytes] = filling[std::pair(start.to, item.group)];
+    bytes += item.bytes;
+    if (batch == nullptr || batch->names.size() == StartJob::kMaxBatch || bytes > max_bytes) {
+      batch = &queues[start.to].emplace_back();
+      batch->to = start.to;
+      batch->overrides_cordon = start.overrides_cordon;
+      bytes = item.bytes;
+    }
+    batch->names.push_back(start.name);
+  }
+  return queues;
+}
+
+coro::Task<> notify_after(coro::Task<> task, std::shared_ptr<coro::Notification> ended) {
+  co_await task;
+  ended->set();
 }
 
 class PlanExecutor {
@@ -78,6 +107,7 @@ class PlanExecutor {
         continue;
       }
       plan_ = *std::move(planned);
+      if (job_.starts) co_return co_await start_all();
       if (job_.limits.requires_lossless) GOAKT_CO_CHECK(plan_.losses.check_lossless());
       const bool has_deactivated = co_await deactivate();
       // That takes time, after which the targets of the moves may be out of date.
@@ -101,6 +131,33 @@ class PlanExecutor {
   Status check_deadline() const {
     if (strand_.now() < deadline_) return {};
     return fail(ErrorCode::request_timeout, "the deadline has passed before all actors have moved");
+  }
+
+  coro::Task<Status> start_all() {
+    if (stop_.stop_requested()) co_return fail(ErrorCode::request_canceled);
+    observer_.on_starts(plan_);
+    auto queues = batches_of_starts(plan_, *job_.starts);
+    std::vector<coro::Pending<Status>> lanes;
+    for (auto& [target, queue] : queues)
+      for (std::size_t i = 0; i < StartJob::kParallelBatches; ++i)
+        lanes.push_back(strand_.spawn(start_in_turn(queue)));
+    Status status;
+    for (auto& lane : lanes)
+      if (Status ended = co_await lane; !ended) status = std::move(ended);
+    co_return std::move(status);
+  }
+
+  // A pre_start may hang, and must not keep the other actors down.
+  coro::Task<Status> start_in_turn(std::deque<MoveBatch>& queue) {
+    while (!queue.empty()) {
+      if (stop_.stop_requested()) co_return fail(ErrorCode::request_canceled);
+      MoveBatch batch = std::move(queue.front());
+      queue.pop_front();
+      const auto ended = std::make_shared<coro::Notification>(strand_);
+      strand_.start(notify_after(job_.starts->send(std::move(batch)), ended));
+      co_await ended->wait_for(kSlowStartTime);
+    }
+    co_return Status();
   }
 
   // Each kind has one turn, because a grain that does not end must not keep the actors from moving.

@@ -13,6 +13,7 @@
 #include <memory>
 #include <optional>
 #include <stop_token>
+#include <string>
 #include <vector>
 
 // Carries out plans, whatever their cause (docs/internals/moves.md#one-planner).
@@ -35,8 +36,30 @@ struct MoveLimits {
   bool requires_lossless = false;
 };
 
-// The parameters of one job that plans and executes actor moves. Drains, rebalances and manual
-// moves all use the same code, and differ only in these parameters.
+// The part of a MoveJob that starts the actors that run on no member. They are down already, so all
+// targets get their batches at the same time.
+struct StartJob {
+  // Maximum number of actors in one batch.
+  static constexpr std::size_t kMaxBatch = 500;
+  // Maximum size of the actors in one batch. A larger actor has a batch of its own.
+  static constexpr std::size_t kMaxBatchBytes = std::size_t{1024} * 1024;
+  // The batches that a member gets at the same time. One stops counting after kSlowStartTime.
+  static constexpr std::size_t kParallelBatches = 4;
+
+  struct Item {
+    std::string group;  // Only actors of the same group share a batch.
+    std::size_t bytes = 0;
+  };
+
+  std::function<Item(const std::string& name)> describe;
+  // Asks the target to start the actors, and ends with its response. It may outlast the job.
+  std::function<coro::Task<>(MoveBatch)> send;
+  // For requests that must be smaller than kMaxBatchBytes.
+  std::size_t max_bytes = kMaxBatchBytes;
+};
+
+// The parameters of one job that plans and executes actor moves. Drains, rebalances, manual
+// moves and failovers all use the same code, and differ only in these parameters.
 struct MoveJob {
   Wishes wishes;
   // For a Vacate, it lists only the MoveProgress::remaining() actors. After an error, it is called
@@ -50,8 +73,11 @@ struct MoveJob {
   bool is_drain = false;
   // As a last resort, a tree moves without the children that the target cannot start.
   bool may_lose_children = false;
-  // For a dry run: replaces the rules of the cluster.
+  // Replaces the rules of the PlacementService, as for a dry run.
   std::shared_ptr<const PlacementRules> proposed_rules = {};
+  // If it is set, the job carries out the starts of one plan, and counts no attempts. Only the
+  // registry shows which actors are still missing, so whoever reads it begins the next job.
+  std::optional<StartJob> starts = {};
 };
 
 // The callback interface that is told about the progress of a Plan for moving actors, while that
@@ -61,6 +87,8 @@ class PlanObserver {
   virtual ~PlanObserver() = default;
 
   // These steps of the plan begin. All plans so far have named `actors` actors.
+  virtual void on_starts(const Plan&) {}
+
   virtual void on_deactivations(const Plan&) {}
 
   virtual coro::Task<> on_moves(const Plan&, std::size_t /*actors*/) { co_return; }

@@ -12,9 +12,9 @@
 #include "goakt/cluster/names/io/crash_check.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/io/grain_hand_over.h"
+#include "goakt/cluster/placement/io/relocator.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/planner.h"
-#include "goakt/cluster/placement/relocator.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
@@ -48,12 +48,12 @@ void ask_to_activate(const RemoteAccess& runtime, const GrainId& id, Callback<vo
 }  // namespace
 
 RelocationService::RelocationService(ActorSystem& system, Executor bulk,
-                                     PlacementDependencies cluster)
+                                     PlacementDependencies cluster, PlacementService& placement)
     : system_(system),
       clock_(RemoteAccess(system).clock()),
       cluster_(std::move(cluster)),
       relocator_(std::make_unique<Relocator>(clock_, std::move(bulk), *cluster_.store,
-                                             *cluster_.client, relocator_options())) {}
+                                             *cluster_.client, placement, relocator_options())) {}
 
 RelocationService::~RelocationService() = default;
 

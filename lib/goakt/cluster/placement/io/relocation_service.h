@@ -5,8 +5,8 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/placement/io/placement_dependencies.h"
+#include "goakt/cluster/placement/io/relocator.h"
 #include "goakt/cluster/placement/io/waiting_actors.h"
-#include "goakt/cluster/placement/relocator.h"
 
 #include <atomic>
 #include <cstddef>
@@ -29,7 +29,8 @@ struct RelocatorOptions;
 class GOAKT_INTERNAL_API RelocationService {
  public:
   // `system` must outlive it. `bulk` runs the relocator.
-  RelocationService(ActorSystem& system, Executor bulk, PlacementDependencies cluster);
+  RelocationService(ActorSystem& system, Executor bulk, PlacementDependencies cluster,
+                    PlacementService& placement);
   ~RelocationService();
 
   // Looks for missing actors at once, because the members have changed.

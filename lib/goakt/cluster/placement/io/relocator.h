@@ -6,6 +6,7 @@
 #include "goakt/base/log.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/members/node_names.h"
+#include "goakt/cluster/placement/io/plan_executor.h"
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/load_query.h"
 #include "goakt/cluster/placement/missing_grains.h"
@@ -21,6 +22,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -96,17 +98,17 @@ struct RelocatorOptions {
 // On every node, this class also activates the eager grains that are waiting for a node
 // (MissingGrains), and reports the node's singletons to the other members.
 //
-// One coroutine reads the registry and passes the records to Relocation, which plans the requests.
-// Each request has its own coroutine, so a slow start does not delay the others. The coroutines run
-// as tasks of `executor`, and these tasks can take long if there are many records. The member
-// functions are thread-safe.
-class Relocator {
+// One coroutine reads the registry and passes the records to Relocation. After each read that finds
+// missing actors, execute() plans and starts them, so the attempts end only with the last record.
+// The coroutines run as tasks of `executor`, and these tasks can take long if there are many
+// records. The member functions are thread-safe.
+class Relocator final : private PlanObserver {
  public:
-  // `store` and `peers` must exist until close().
+  // `store`, `peers` and `placement` must exist until close().
   Relocator(Clock& clock, Executor executor, Store& store, wire::RpcClient& peers,
-            RelocatorOptions options);
+            PlacementService& placement, RelocatorOptions options);
   // Calls close().
-  ~Relocator();
+  ~Relocator() override;
   Relocator(const Relocator&) = delete;
   Relocator& operator=(const Relocator&) = delete;
 
@@ -171,12 +173,18 @@ class Relocator {
   // Gives the names of actors that run on GoAkt nodes to these.
   coro::Task<Status> register_go_actors(std::vector<StoreEntry>& records);
 
-  // Sends the requests that are due. Does not wait for their responses.
+  // Begins a job for the actors that are due. Does not wait for it.
   coro::Task<> start_missing();
-  coro::Task<> send(Relocation::Batch batch);
+  coro::Task<> run_job(std::vector<Host> targets);
+  coro::Task<Result<Inventory>> take_inventory(std::vector<Host> targets);
+
+  void on_starts(const Plan& plan) override { relocation_.block(plan.blocked, strand_->now()); }
+
+  coro::Task<> send(MoveBatch planned);
   // These return the actors that the target has not started. The second is for a target that
   // does not claim names, and writes the records for it.
-  coro::Task<std::vector<wire::NotRelocated>> send_batch(const Relocation::Batch& batch);
+  coro::Task<std::vector<wire::NotRelocated>> send_batch(const Relocation::Batch& batch,
+                                                         bool overrides_cordon);
   coro::Task<std::vector<wire::NotRelocated>> send_one_by_one(const Relocation::Batch& batch);
   // Begins the attempts that are due. Does not wait for them.
   void start_missing_grains();
@@ -191,11 +199,14 @@ class Relocator {
   const std::shared_ptr<coro::Strand> strand_;
   Store& store_;
   wire::RpcClient& peers_;
+  PlacementService& placement_;
   const RelocatorOptions options_;
 
   SingletonReporter reporter_;
   PartitionRecovery recovery_;
   Relocation relocation_;
+  // Keeps the last job from sending further batches.
+  std::stop_source job_stop_;
   OrphanedGrains grains_;
   // Of the current step.
   ClusterView view_;

@@ -1,4 +1,4 @@
-#include "goakt/cluster/placement/relocator.h"
+#include "goakt/cluster/placement/io/relocator.h"
 
 #include "goakt/base/names.h"
 #include "goakt/cluster/go/go_records.h"
@@ -16,15 +16,15 @@
 namespace goakt::cluster {
 
 Relocator::Relocator(Clock& clock, Executor executor, Store& store, wire::RpcClient& peers,
-                     RelocatorOptions options)
+                     PlacementService& placement, RelocatorOptions options)
     : strand_(std::make_shared<coro::Strand>(clock, std::move(executor))),
       store_(store),
       peers_(peers),
+      placement_(placement),
       options_(std::move(options)),
       reporter_(*strand_, peers_, *options_.singletons, options_.log),
       recovery_(store_, store_.partitioning(), *options_.singletons,
                 std::bind_front(&Relocator::report_loss, this)),
-      relocation_(peers.max_batch_bytes()),
       grains_(store_, std::bind_front(&Relocator::possible_owners, this),
               [this](const GrainId& id) {
                 options_.missing_grains->add(id, MissingGrains::Cause::owner_gone, strand_->now());
@@ -108,6 +108,7 @@ coro::Task<Duration> Relocator::step() {
   const bool was_coordinator = is_coordinator();
   delay_ = find_delay();
   if (!delay_ || was_coordinator != is_coordinator()) {
+    job_stop_.request_stop();
     relocation_.clear();
     grains_.suspect_all();
     note_change();
@@ -266,6 +267,7 @@ coro::Task<Status> Relocator::read_records() {
   GOAKT_CO_TRY(auto sessions, co_await store_.list(kSessionPrefix));
   const bool lacks_records = set_sessions(std::move(sessions));
   const std::size_t were_missing = relocation_.missing_count();
+  job_stop_.request_stop();
   const auto departed =
       relocation_.update(records, sessions_, present_, strand_->now(), options_.check_restart);
   const bool has_stalled = departed.empty() && relocation_.missing_count() == were_missing;
@@ -362,33 +364,47 @@ coro::Task<Status> Relocator::register_go_actors(std::vector<StoreEntry>& record
 // -- Starting them
 
 coro::Task<> Relocator::start_missing() {
-  std::vector<Host> targets;
-  if (relocation_.is_due()) {
-    auto hosts =
-        co_await query_failover_targets(peers_, hosts_of(view_), kRelocationLoadQueryTimeout);
-    targets = *std::move(hosts);
-  }
+  if (!relocation_.is_due()) co_return;
+  auto targets =
+      co_await query_failover_targets(peers_, hosts_of(view_), kRelocationLoadQueryTimeout);
   // Without targets, the actors remain due.
-  auto batches = targets.empty()
-                     ? relocation_.next(strand_->now())
-                     : relocation_.next(std::move(targets), *options_.rules(), strand_->now());
-  for (Relocation::Batch& batch : batches) strand_->start(send(std::move(batch)));
+  if (!targets->empty()) strand_->start(run_job(*std::move(targets)));
 }
 
-coro::Task<> Relocator::send(Relocation::Batch batch) {
+coro::Task<> Relocator::run_job(std::vector<Host> targets) {
+  const auto inventory = [this, &targets](const MoveProgress&) { return take_inventory(targets); };
+  const auto describe = [this](const std::string& name) {
+    return StartJob::Item{relocation_.departed_node_of(name).text(),
+                          relocation_.record_of(name).size()};
+  };
+  MoveJob job{.wishes = {}, .take_inventory = inventory, .proposed_rules = options_.rules()};
+  job.starts =
+      StartJob{describe, std::bind_front(&Relocator::send, this), peers_.max_batch_bytes()};
+  job_stop_ = std::stop_source();
+  PlanObserver& observer = *this;
+  auto execution = execute(placement_, job, observer, job_stop_.get_token());
+  co_await execution;
+}
+
+coro::Task<Result<Inventory>> Relocator::take_inventory(std::vector<Host> targets) {
+  co_return relocation_.take_due(std::move(targets));
+}
+
+coro::Task<> Relocator::send(MoveBatch planned) {
+  Relocation::Batch batch = relocation_.begin(planned.to, std::move(planned.names), strand_->now());
   ++open_requests_;
-  auto request = claims_names(batch.target) ? send_batch(batch) : send_one_by_one(batch);
+  auto request = claims_names(batch.target) ? send_batch(batch, planned.overrides_cordon)
+                                            : send_one_by_one(batch);
   auto failures = co_await request;
   --open_requests_;
   responses_.push_back({std::move(batch), std::move(failures)});
   wakeup_.set();
 }
 
-coro::Task<std::vector<wire::NotRelocated>> Relocator::send_batch(const Relocation::Batch& batch) {
+coro::Task<std::vector<wire::NotRelocated>> Relocator::send_batch(const Relocation::Batch& batch,
+                                                                  bool overrides_cordon) {
   wire::Relocate request{batch.departed.text(), batch.records};
-  request.overrides_cordon = std::ranges::any_of(view_.members(), [&](const Member& member) {
-    return member.address() == batch.target && is_cordoned(member);
-  });
+  request.overrides_cordon = overrides_cordon;
   auto response = peers_.call(batch.target, request, kRelocationStartTimeout).on(*strand_);
   auto answer = co_await response;
   if (answer) co_return *std::move(answer);
