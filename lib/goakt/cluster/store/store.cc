@@ -25,13 +25,6 @@ Callback<StoreWrite> with_version(Callback<StoreWrite> done) {
 
 Store::~Store() = default;
 
-void Store::is_unchanged(std::shared_ptr<const StoreEntry> known, Callback<bool> done) {
-  get(known->key, [known, done = std::move(done)](Result<std::optional<StoreEntry>> entry) {
-    if (!entry) return done(unexpected(std::move(entry).error()));
-    done(entry->has_value() && (*entry)->value == known->value);
-  });
-}
-
 void Store::put_guarded(std::string key, std::string value, Expected expected, std::string,
                         Callback<StoreWrite> done) {
   if (expected.version == 0)
@@ -54,11 +47,6 @@ void Store::checksum(std::size_t, OwnerLabel, Callback<std::optional<std::uint64
 coro::Pending<Result<std::optional<StoreEntry>>> Store::get(std::string key) {
   return store_request<std::optional<StoreEntry>>(
       [this, key = std::move(key)](auto done) mutable { get(std::move(key), std::move(done)); });
-}
-
-coro::Pending<Result<bool>> Store::is_unchanged(std::shared_ptr<const StoreEntry> known) {
-  return store_request<bool>(
-      [this, known = std::move(known)](auto done) { is_unchanged(known, std::move(done)); });
 }
 
 coro::Pending<Result<std::vector<StoreEntry>>> Store::list(std::string_view prefix) {

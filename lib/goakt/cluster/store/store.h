@@ -155,10 +155,6 @@ class GOAKT_INTERNAL_API Store {
   // The result is empty if there is no entry.
   virtual void get(std::string key, Callback<std::optional<StoreEntry>> done) = 0;
 
-  // Returns true if the entry that was read as `known` still exists unchanged. Engines compare the
-  // versions if that spares them the transfer of the value, and otherwise the values.
-  virtual void is_unchanged(std::shared_ptr<const StoreEntry> known, Callback<bool> done);
-
   // Writes the entry if there is none. With a `ttl` other than zero, it expires after that time
   // unless it is renewed. Engines may extend a ttl to their minimum, and round it up to seconds.
   virtual void create(std::string key, std::string value, Duration ttl,
@@ -221,7 +217,6 @@ class GOAKT_INTERNAL_API Store {
   // that may wait passes them to coro::block_on().
 
   coro::Pending<Result<std::optional<StoreEntry>>> get(std::string key);
-  coro::Pending<Result<bool>> is_unchanged(std::shared_ptr<const StoreEntry> known);
   coro::Pending<Result<std::vector<StoreEntry>>> list(std::string_view prefix);
   coro::Pending<Result<StorePage>> scan(StoreScan request);
   coro::Pending<Result<std::optional<std::uint64_t>>> checksum(std::size_t partition,

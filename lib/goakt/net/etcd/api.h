@@ -54,11 +54,6 @@ class GOAKT_INTERNAL_API Api {
 
   virtual void get(std::string key, Callback<std::optional<KeyValue>> done) = 0;
 
-  // The same for a caller that does not need the value, which may therefore be empty.
-  virtual void get_without_value(std::string key, Callback<std::optional<KeyValue>> done) {
-    get(std::move(key), std::move(done));
-  }
-
   // Returns all keys that start with `prefix`, in order, as they were at one moment.
   void list(std::string prefix, Callback<std::vector<KeyValue>> done) {
     list_after(std::move(prefix), {}, SIZE_MAX, std::move(done));

@@ -330,11 +330,6 @@ void Client::get(std::string key, Callback<std::optional<KeyValue>> done) {
                              {impl_->limit(), KeyRead{std::move(key)}, std::move(done)});
 }
 
-void Client::get_without_value(std::string key, Callback<std::optional<KeyValue>> done) {
-  KeyRead read{.key = std::move(key), .omits_value = true};
-  impl_->reads.call_in_batch(impl_->gets, {impl_->limit(), std::move(read), std::move(done)});
-}
-
 void Client::list_after(std::string prefix, std::string after, std::size_t count,
                         Callback<std::vector<KeyValue>> done) {
   impl_->lists.call(impl_->limit(), std::move(done), [=](Gateway& gateway, TimePoint limit) {

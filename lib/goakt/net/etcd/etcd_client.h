@@ -32,7 +32,6 @@ class GOAKT_INTERNAL_API Client final : public Api {
   ~Client() override;
 
   void get(std::string key, Callback<std::optional<KeyValue>> done) override;
-  void get_without_value(std::string key, Callback<std::optional<KeyValue>> done) override;
   void list_after(std::string prefix, std::string after, std::size_t count,
                   Callback<std::vector<KeyValue>> done) override;
   void commit(Transaction transaction, Callback<TransactionResult> done) override;

@@ -28,11 +28,6 @@ void MeteredStore::get(std::string key, Callback<std::optional<cluster::StoreEnt
   store_->get(std::move(key), metered(kGet, std::move(done)));
 }
 
-void MeteredStore::is_unchanged(std::shared_ptr<const cluster::StoreEntry> known,
-                                Callback<bool> done) {
-  store_->is_unchanged(std::move(known), metered(kGet, std::move(done)));
-}
-
 void MeteredStore::create(std::string key, std::string value, Duration ttl,
                           Callback<cluster::StoreWrite> done) {
   store_->create(std::move(key), std::move(value), ttl, metered(kWrite, std::move(done)));

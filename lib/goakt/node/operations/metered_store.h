@@ -40,7 +40,6 @@ class GOAKT_INTERNAL_API MeteredStore final : public cluster::Store {
   using Store::list;
 
   void get(std::string key, Callback<std::optional<cluster::StoreEntry>> done) override;
-  void is_unchanged(std::shared_ptr<const cluster::StoreEntry> known, Callback<bool> done) override;
   void create(std::string key, std::string value, Duration ttl,
               Callback<cluster::StoreWrite> done) override;
   void create_expiring(std::string key, std::string value, Duration ttl,

@@ -101,9 +101,6 @@ Status parse_arguments(const Arguments& arguments, std::string_view name, KeyCom
   switch (command.kind) {
     case Kind::get: {
       GOAKT_TRY(command.is_raw, parse_flag(arguments, 3, "RW"));
-      // Two words, because Olric refuses a single option that it does not know, but ignores more.
-      command.is_for_version =
-          arguments.size() == 5 && arguments[3] == "ONLY" && arguments[4] == "VERSION";
       break;
     }
     case Kind::put:
@@ -215,10 +212,7 @@ Change decide(const KeyCommand& command, const Entry* current, std::int64_t now,
   switch (command.kind) {
     case Kind::get:
       if (current == nullptr) return refuse("KEYNOTFOUND key not found");
-      if (command.is_for_version)
-        append_integer(reply, current->timestamp);
-      else
-        append_entry(reply, current, command.is_raw);
+      append_entry(reply, current, command.is_raw);
       return {};
 
     case Kind::put: {

@@ -54,8 +54,6 @@ struct KeyCommand {
   Expiry expiry = {};
   // Replies with the whole entry instead of its value.
   bool is_raw = false;
-  // Replies with the timestamp of the entry instead of its value.
-  bool is_for_version = false;
   std::int64_t delta = 0;
   // Of write_version and remove_version: the timestamp that the entry must have.
   std::int64_t version = 0;

@@ -65,15 +65,6 @@ void EtcdStore::get(std::string key, Callback<std::optional<StoreEntry>> done) {
               });
 }
 
-void EtcdStore::is_unchanged(std::shared_ptr<const StoreEntry> known, Callback<bool> done) {
-  client_.get_without_value(prefix_ + known->key,
-                            [version = known->version,
-                             done = std::move(done)](Result<std::optional<etcd::KeyValue>> found) {
-                              if (!found) return done(unexpected(std::move(found).error()));
-                              done(found->has_value() && version_of((*found)->revision) == version);
-                            });
-}
-
 void EtcdStore::write(std::string key, std::optional<std::string> value, Expected expected,
                       etcd::LeaseId lease, Callback<StoreWrite> done, const std::string& guard) {
   const std::string full_key = prefix_ + key;

@@ -182,20 +182,6 @@ void MapStore::get(std::string key, Callback<std::optional<StoreEntry>> done) {
         });
 }
 
-// Members written in Go ignore the options, and reply with the value.
-void MapStore::is_unchanged(std::shared_ptr<const StoreEntry> known, Callback<bool> done) {
-  if (Status usable = options_.check(); !usable) return done(unexpected(std::move(usable).error()));
-  send_(dmap::encode_request({"dm.get", kMapName, known->key, "ONLY", "VERSION"}),
-        options_.read_timeout, [known, done = std::move(done)](Result<dmap::Reply> reply) {
-          if (!reply) return done(unexpected(std::move(reply).error()));
-          if (reply->is_error("KEYNOTFOUND") || reply->is_error("DMAPNOTFOUND")) return done(false);
-          if (reply->is_error()) return done(unexpected(error_of(*reply)));
-          done(reply->kind == dmap::Reply::Kind::integer
-                   ? static_cast<Version>(reply->integer) == known->version
-                   : reply->text == known->value);
-        });
-}
-
 void MapStore::finish_write(const std::string& key, const Callback<StoreWrite>& done,
                             Result<dmap::Reply> reply) {
   if (!reply) return done(unexpected(std::move(reply).error()));

@@ -67,7 +67,6 @@ class GOAKT_INTERNAL_API MapStore final : public Store {
   ~MapStore() override;
 
   void get(std::string key, Callback<std::optional<StoreEntry>> done) override;
-  void is_unchanged(std::shared_ptr<const StoreEntry> known, Callback<bool> done) override;
   void create(std::string key, std::string value, Duration ttl, Callback<StoreWrite> done) override;
   void create_expiring(std::string key, std::string value, Duration ttl,
                        Callback<StoreWrite> done) override;

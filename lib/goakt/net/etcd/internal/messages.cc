@@ -57,9 +57,8 @@ std::vector<KeyValue> entries_of(const Json& range) {
   return entries;
 }
 
-Json read(const std::string& key, bool omits_value = false) {
+Json read(const std::string& key) {
   Json range = {{"key", base64_encode(key)}};
-  if (omits_value) range["keys_only"] = true;
   return {{"request_range", std::move(range)}};
 }
 
@@ -112,7 +111,7 @@ Json operation(const Transaction& transaction) {
 
 std::string encode_gets(std::span<const KeyRead> keys) {
   Json reads = Json::array();
-  for (const KeyRead& one : keys) reads.push_back(read(one.key, one.omits_value));
+  for (const KeyRead& one : keys) reads.push_back(read(one.key));
   return Json{{"success", std::move(reads)}}.dump();
 }
 

@@ -18,7 +18,6 @@ namespace goakt::etcd {
 
 struct KeyRead {
   std::string key;
-  bool omits_value = false;
 };
 
 // Reads several keys at once.
