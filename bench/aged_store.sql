@@ -53,9 +53,11 @@ CREATE PROCEDURE fill(grains bigint, events bigint, keys bigint, busy_carts bigi
     FROM generate_series(1, keys) i;
   -- The first carts are measured, so they get no reminder, as in the young store.
   WITH added AS (
-    INSERT INTO messages (id, name, body, due)
-      SELECT copy, name, body, due FROM messages, unnest((ids_of('cart/', 1000 + grains / 50))[1001:]) copy
-      WHERE id = 'cart/model'
+    -- Whole rows, because their columns depend on the schema version.
+    INSERT INTO messages
+      SELECT added.* FROM messages model, unnest((ids_of('cart/', 1000 + grains / 50))[1001:]) copy,
+        jsonb_populate_record(model, jsonb_build_object('id', copy)) added
+      WHERE model.id = 'cart/model'
       RETURNING id, due)
   INSERT INTO wake_ups (id, kind, at, is_reminder) SELECT id, 'cart', due, true FROM added;
 $$ LANGUAGE sql;

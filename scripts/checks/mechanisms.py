@@ -91,7 +91,7 @@ RULES = [
 
     # Durable work (docs/internals/storage.md#waiting-work)
     Rule(r'"(?:\.expiry|\.position|activity[:;]|goakt\.StoredActivity)|\b(?:due|message)\.number (?:<|<=|==) 0\b|\.number = -',
-         "let the codec of durable/storage/durable_work.h tell the type of a row", ("durable/storage/durable_work.cc",)),
+         "decide by the RowKind of a row, and let durable/storage/durable_work.h make its label", ("durable/storage/durable_work.cc",)),
 
     # Files. The exceptions read those of the kernel.
     Rule(r"\bstd::ifstream\b|\bBIO_new_file\(|\bPEM_read_bio_", "use base/formats/read_file.h or base/formats/pem.h",

@@ -10,6 +10,7 @@ from support.admin import metric
 from support.cluster import rows
 from support.node import Node
 from support.postgres import Postgres
+from support.row_kinds import key_values
 
 TOO_MANY_REMINDERS = 'goakt_limit_reached_total{limit="listed_reminders",effect="evicted"}'
 
@@ -17,10 +18,11 @@ TOO_MANY_REMINDERS = 'goakt_limit_reached_total{limit="listed_reminders",effect=
 @pytest.fixture(params=["sqlite", pytest.param("postgres", marks=pytest.mark.slow)])
 def store(request, folder):
     """Returns the flags of a node, and a function that adds rows which are never due. A # in their name is their number."""
-    def statement(table, due, grain, name, count):
+    def statement(table, due, grain, label, count):
+        kind, name = key_values(label, request.param == "postgres")
         return (f"WITH RECURSIVE counter (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM counter WHERE i < {count}) "
-                f"INSERT INTO {table} (id, name, due, body) "
-                f"SELECT '{grain}', replace('{name}', '#', CAST(i AS text)), {due}, '' FROM counter")
+                f"INSERT INTO {table} (id, kind, name, due, body) "
+                f"SELECT '{grain}', {kind}, replace({name}, '#', CAST(i AS text)), {due}, '' FROM counter")
 
     def add_to_sqlite(*what):
         with contextlib.closing(sqlite3.connect(f"{folder}/state.db", isolation_level=None)) as database:
@@ -48,7 +50,6 @@ def node_with(folder, store, *added):
 
 def test_only_reminders_count_against_the_limit_of_reminders_after_a_load(folder, store):
     few, many = "durable.counter/few", "durable.counter/many"
-    # The names of the reminders sort behind those of the activities, which fill the first read of a load.
     with node_with(folder, store, (few, "activity:#", 10_000), (few, "z", 1),
                    (many, "activity:#", 20_010), (many, "z#", 10_001)) as node:
         node.ctl("activate", few)

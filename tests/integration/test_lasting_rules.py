@@ -79,8 +79,7 @@ def test_rules_survive_a_restart_of_all_nodes_at_new_addresses(folder, backup):
             eventually("the copy", lambda: copy.exists() and b"new disk" in copy.read_bytes())
         else:
             eventually("the copy", lambda: b"new disk" in copy_in(folder / "state.db"))
-            for row in (ROW, "goakt.trial/write"):
-                assert "is reserved" in second.ctl("state", "delete", row, "-y", code=2)
+            assert "is reserved" in second.ctl("state", "delete", ROW, "-y", code=2)
     # Without a database, the rules appear only when the second node joins.
     (folder / "0/data/placement-goakt.json").unlink(missing_ok=True)
 

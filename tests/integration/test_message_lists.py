@@ -10,6 +10,7 @@ from support.admin import request
 from support.cluster import rows
 from support.node import Node
 from support.postgres import Postgres
+from support.row_kinds import key_values
 from support.waiting import DEADLINE, eventually
 
 KIND = "durable.counter"
@@ -25,9 +26,10 @@ class Store:
 
     def add(self, count, name="", attempts=0, dead=False, suffix=""):
         """Gives each of the first `count` grains a reminder, or a sent message if `name` is empty."""
-        name, due = (f"nullif('{name}', '')", "'2200-01-01'") if self.server else (f"'{name}'", "1 << 62")
-        self.sql(f"{NUMBERS.format(count)} INSERT INTO messages (id, name, due, body, attempts, dead) "
-                 f"SELECT '{KIND}/' || n || '{suffix}', {name}, {due}, '{'x' * 100}', {attempts}, {dead} FROM numbers")
+        kind, name = key_values(name, self.server is not None)
+        due = "'2200-01-01'" if self.server else "1 << 62"
+        self.sql(f"{NUMBERS.format(count)} INSERT INTO messages (id, kind, name, due, body, attempts, dead) "
+                 f"SELECT '{KIND}/' || n || '{suffix}', {kind}, {name}, {due}, '{'x' * 100}', {attempts}, {dead} FROM numbers")
 
     def pages(self, query):
         """Returns the receivers on each page of a list."""
@@ -134,14 +136,14 @@ def test_more_failed_messages_than_a_request_examines_are_all_listed(folder, eng
 def test_a_search_for_activities_in_a_large_table_stops_and_continues(folder):
     with started(folder, "postgres") as store:
         store.add(2_000, "r")
-        store.sql("UPDATE messages SET name = 'activity:a' WHERE id ~ '[05]00$'", "ANALYZE messages")
-        found, stops, after = [], 0, ["", ""]
+        store.sql("UPDATE messages SET kind = 'activity' WHERE id ~ '[05]00$'", "ANALYZE messages")
+        found, stops, after = [], 0, ["", "message"]
         while after:
             # With 3 examined rows, a call skips about 300 names.
-            lines = store.sql("SELECT id, name, ends_scan FROM meta, list_messages(ARRAY[store::text, '', layout::text], "
-                              f"('', '', 'activity:', false, false, true, false, '{after[0]}', 0, '{after[1]}', 100), 3, 1000000)").split()
+            lines = store.sql("SELECT id, kind, ends_scan FROM meta, list_messages(ARRAY[store::text, '', layout::text], "
+                              f"('', 'activity', '', false, false, true, false, '{after[0]}', 0, '{after[1]}', 'r', 100), '', 3, 1000000)").split()
             listed = [line.split("|") for line in lines]
-            found += [grain for grain, name, _ in listed if name != "r"]
+            found += [grain for grain, kind, _ in listed if kind == "activity"]
             after = listed[-1] if listed and listed[-1][2] == "t" else None
             stops += bool(after)
         assert found == [f"{KIND}/{number}" for number in range(100_000, 102_000, 500)]

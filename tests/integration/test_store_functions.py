@@ -12,7 +12,7 @@ CALLER = "(SELECT ARRAY[store::text, '', layout::text] FROM goakt.meta)"
 # The receiver k/1 has no row.
 ADD_DEAD_LETTER = ("INSERT INTO goakt.messages (id, number, body, due, attempts, dead) "
                    "VALUES ('k/1', setval('goakt.messages_number_seq', 7), '', now(), 1, true)")
-RETRY = f"SELECT goakt.retry_message({CALLER}, 'k/1', 7)"
+RETRY = f"SELECT goakt.retry_unchanged_message({CALLER}, 'k/1', 7, '', true)"
 
 
 def poll(column, bookmark=""):

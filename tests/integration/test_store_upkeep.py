@@ -25,7 +25,7 @@ def test_counts_lists_and_a_prune_continue_over_many_pages(folder):
         with contextlib.closing(sqlite3.connect(folder / "state.db", timeout=DEADLINE)) as database, database:
             database.executemany("INSERT INTO actors (id, type, token) VALUES (?, ?, '00000000-0000-4000-8000-000000000000')",
                                  [(one, "durable.Count") for one in ids] + [(one + "-crashed", "") for one in ids[:600]])
-            database.executemany("INSERT INTO messages (id, name, due, body, attempts) VALUES (?, ?, 1 << 62, x'', ?)",
+            database.executemany("INSERT INTO messages (id, kind, name, due, body, attempts) VALUES (?, 4, ?, 1 << 62, x'', ?)",
                                  [(one, "r" * 100, int(one == ids[-1])) for one in ids])
 
         assert request(node, "GET", "/v1/state")[1]["estimated"]

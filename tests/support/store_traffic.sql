@@ -21,7 +21,7 @@ END $$ LANGUAGE plpgsql;
 -- The tutorial's Add: a state, an event, a reply, and a reminder that is postponed.
 CREATE FUNCTION add_to_cart(version bigint) RETURNS void AS $$ BEGIN
   PERFORM commit_save('cart/1', version,
-    reminders => ARRAY[('abandon', ('shop.Abandon' || md5(version::text))::bytea, '', 3600000, NULL, true)::new_reminder],
+    reminders => ARRAY[('reminder', 'abandon', ('shop.Abandon' || md5(version::text))::bytea, '', 3600000, NULL, true, NULL, NULL, NULL)::new_reminder],
     events => ARRAY[('shop.Added', 'book', version)::new_event],
     replies => ARRAY[(md5(version::text), 'total', 3600000)::new_reply]);
 END $$ LANGUAGE plpgsql;
@@ -45,7 +45,7 @@ DECLARE
     WHERE number IS NOT NULL);
 BEGIN
   ASSERT cardinality(handled) = 2 OR version = 1;
-  PERFORM commit_save('relay/1', version, handled, ARRAY[('tick', '', '', 0, NULL, true)::new_reminder],
+  PERFORM commit_save('relay/1', version, handled, ARRAY[('reminder', 'tick', '', '', 0, NULL, true, NULL, NULL, NULL)::new_reminder],
     ARRAY[('relay/1', '', 0)::new_message], replies => ARRAY[(version, '', 0)::new_reply]);
 END $$ LANGUAGE plpgsql;
 
@@ -85,7 +85,7 @@ END $$ LANGUAGE plpgsql;
 CREATE FUNCTION cancel_timeout() RETURNS bool
 SET plan_cache_mode = force_generic_plan SET enable_seqscan = off SET enable_bitmapscan = off SET enable_sort = off SET jit = off
 AS $$ BEGIN
-  RETURN cancel_reminders('visited/1', 'timeout', or_beginning(NULL));
+  RETURN cancel_reminders('visited/1', ('reminder', 'timeout'), or_beginning(NULL));
 END $$ LANGUAGE plpgsql;
 
 -- Loads an actor and replaces its reminder that many times, and returns the pages of doing so again.
@@ -93,7 +93,8 @@ CREATE FUNCTION measure_visits(visits int) RETURNS json AS $$ BEGIN
   INSERT INTO actors (id, state) VALUES ('visited/1', repeat('x', 1000)::bytea);
   FOR visit IN 1..visits LOOP
     PERFORM cancel_timeout() FROM fence(caller(), '{visited/1}');
-    INSERT INTO messages (id, name, body, due) VALUES ('visited/1', 'timeout', repeat('x', 1000)::bytea, after(3600000 + visit));
+    INSERT INTO messages (id, kind, name, body, due)
+    VALUES ('visited/1', 'reminder', 'timeout', repeat('x', 1000)::bytea, after(3600000 + visit));
   END LOOP;
   RETURN json_build_object(
     -- An update that leaves its page checks all versions for uniqueness, but the next one does not.

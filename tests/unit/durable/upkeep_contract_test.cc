@@ -86,8 +86,8 @@ void check_large_table(Store& store, const std::string& table, const std::string
   store.sql(
       "WITH RECURSIVE counter (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM counter WHERE i < " +
       std::to_string(kRows) + ") INSERT INTO " + table +
-      " (id, name, due, body) SELECT 'a/' || (100000 + i), " + values + " FROM counter; ANALYZE " +
-      table);
+      " (id, kind, name, due, body) SELECT 'a/' || (100000 + i), " + values +
+      " FROM counter; ANALYZE " + table);
   const auto is_close = [](std::int64_t rows) { return rows > kRows / 2 && rows < kRows * 2; };
   const StoreStatus status = value_of(db->status());
   CHECK(status.is_estimate);
@@ -119,13 +119,13 @@ void check_large_table(Store& store, const std::string& table, const std::string
 
 TEST_CASE("SQLite: no request of an operator reads all of a large table") {
   SqliteStore store;
-  check_large_table(store, "messages", "hex(zeroblob(20)), 0, x''", "zeroblob(1 << 20)");
+  check_large_table(store, "messages", "4, hex(zeroblob(20)), 0, x''", "zeroblob(1 << 20)");
 }
 
 TEST_CASE("PostgreSQL: no request of an operator reads all of a large table") {
   if (!PostgresStore::is_installed()) return;
   PostgresStore store;
-  check_large_table(store, "goakt.messages", "'r', now(), repeat('x', 300)::bytea",
+  check_large_table(store, "goakt.messages", "'reminder', 'r', now(), repeat('x', 300)::bytea",
                     "repeat('x', 1 << 20)::bytea");
 }
 
