@@ -2,7 +2,6 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
-#include "goakt/base/text.h"
 
 #include <array>
 #include <string>
@@ -25,13 +24,7 @@ class WriteCheck {
  public:
   // All nodes use this row, so interrupted trials leave at most one. No grain can have this id,
   // and the row never has a state, so no list or count of states includes it.
-  static constexpr std::string_view kTrialId = ".trial/write";
-
-  // Takes a kind, or an id that begins with KIND/. Applications may not use that of kTrialId. Its
-  // row never has a state, so no list shows it.
-  static bool is_trial_kind(std::string_view id) {
-    return equal_ignoring_case(id.substr(0, id.find('/')), kTrialId.substr(0, kTrialId.find('/')));
-  }
+  static constexpr std::string_view kTrialId = "(trial)/write";
 
   // Loads or saves that have been refused for `timeout` cause a trial.
   explicit WriteCheck(Duration timeout) : timeout_(timeout) {}

@@ -12,7 +12,6 @@
 #include "goakt/durable/projections/projection.h"
 #include "goakt/durable/query/index_set.h"
 #include "goakt/durable/storage/storage_client.h"
-#include "goakt/durable/storage/write_check.h"
 #include "goakt/durable/transactions/durability.h"
 #include "goakt/durable/transactions/isolated_retries.h"
 #include "goakt/durable/transactions/pruning.h"
@@ -127,8 +126,7 @@ Result<std::shared_ptr<const IndexSet>> DurableGrains::admit(std::string_view na
   if (!resolved) return invalid(resolved.error().message());
   if (!equal_ignoring_case(kind.name, name))
     return invalid("must be the `kind` of its durable class");
-  if (equal_ignoring_case(name, kOutboxKind) || storage::WriteCheck::is_trial_kind(name))
-    return invalid("is reserved");
+  if (equal_ignoring_case(name, kOutboxKind)) return invalid("is reserved");
   if (!client_) return invalid("is durable, and needs an engine in SystemOptions::state");
   // A rollback needs one message at a time, in the order of the mailbox.
   if (options.stashing || (options.reentrancy && options.reentrancy->mode != ReentrancyMode::off))

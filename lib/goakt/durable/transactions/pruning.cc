@@ -6,7 +6,6 @@
 #include "goakt/durable/durable.h"
 #include "goakt/durable/storage/repair.h"
 #include "goakt/durable/storage/storage_client.h"
-#include "goakt/durable/storage/write_check.h"
 #include "goakt/durable/transactions/state_access.h"
 
 #include <array>
@@ -59,8 +58,7 @@ class PagePruner : public std::enable_shared_from_this<PagePruner> {
   void find_use(const storage::EmptyRow& row, Callback<bool> done) const {
     const GrainId grain(row.id);
     // These rows belong to no grain, and there are few of them.
-    const bool is_permanent =
-        grain.kind() == kOutboxKind || storage::WriteCheck::is_trial_kind(row.id);
+    const bool is_permanent = grain.kind() == kOutboxKind;
     // A paused node may be cut off from the members that have the grains.
     const bool can_tell = system_.running() && !system_.pause.has_begun();
     if (is_permanent || !can_tell || row.age < min_age_) return done(true);

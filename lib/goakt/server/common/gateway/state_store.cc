@@ -2,7 +2,6 @@
 
 #include "goakt/base/text.h"
 #include "goakt/durable/storage/storage_client.h"
-#include "goakt/durable/storage/write_check.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/server/common/gateway/converter.h"
@@ -34,14 +33,6 @@ tl::expected<StateStore, ProblemDetails> connect_store(const operations::LocalNo
 tl::expected<StateStore, ProblemDetails> StateStore::of(const operations::LocalNode& node,
                                                         const schema::CurrentTypes& types) {
   return connect_store(node, types, node.system().name());
-}
-
-tl::expected<StateStore, ProblemDetails> StateStore::for_request(
-    const Request& request, const operations::LocalNode& node, const schema::CurrentTypes& types) {
-  const std::string id(request.param("id"));
-  if (storage::WriteCheck::is_trial_kind(id))
-    return problem(Problem::invalid_argument, id + " is reserved for the nodes' trial writes");
-  return of(node, types);
 }
 
 tl::expected<StateStore, ProblemDetails> StateStore::of_any_system(

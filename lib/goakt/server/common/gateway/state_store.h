@@ -31,11 +31,6 @@ struct StateStore {
   // Errors: feature_disabled, and state_unavailable if the node refuses its database.
   static tl::expected<StateStore, ProblemDetails> of(const operations::LocalNode& node,
                                                      const schema::CurrentTypes& types);
-  // The same for a route. Also invalid_argument if its parameter `id` names the row of
-  // storage::WriteCheck, so that no route can change that.
-  static tl::expected<StateStore, ProblemDetails> for_request(const Request& request,
-                                                              const operations::LocalNode& node,
-                                                              const schema::CurrentTypes& types);
   // As of(), but its requests also succeed if the store belongs to another actor system.
   static tl::expected<StateStore, ProblemDetails> of_any_system(const operations::LocalNode& node,
                                                                 const schema::CurrentTypes& types);
@@ -53,7 +48,7 @@ std::string stored_id(const operations::LocalNode& node, std::string_view id);
 template <class F>
 auto with_store(const operations::LocalNode& node, const schema::CurrentTypes& types, F function) {
   return [&node, &types, function](const Request& request) {
-    const auto store = StateStore::for_request(request, node, types);
+    const auto store = StateStore::of(node, types);
     return store ? function(request, *store) : problem(store.error());
   };
 }
