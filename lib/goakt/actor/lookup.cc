@@ -23,14 +23,14 @@ constexpr std::size_t kMaxListed = 5;
 // The actors that a name may mean.
 struct Matches {
   Pid exact;
-  std::array<Pid, kMaxListed> others;  // some of those that only have the same short name
+  std::array<Pid, kMaxListed> others;  // some of those that have a longer path that ends like this
   std::size_t other_count = 0;         // all of these
 };
 
 Matches look_up(const internal::System& system, std::string_view path, ActorScope scope) {
   const auto slash = path.rfind('/');
-  const bool has_parents = slash != std::string_view::npos && slash != 0;
-  const std::string_view parents = has_parents ? path.substr(0, slash) : std::string_view();
+  std::string_view parents = path.substr(0, slash == std::string_view::npos ? 0 : slash);
+  if (parents.starts_with('/')) parents.remove_prefix(1);
   const std::string_view name = path.substr(slash + 1);
   Matches matches;
   // The root guardian is in no table.
@@ -41,9 +41,10 @@ Matches look_up(const internal::System& system, std::string_view path, ActorScop
     if ((flags & (internal::kRunning | internal::kStopping)) != internal::kRunning) return;
     if (scope == ActorScope::user && (flags & internal::kSystemActor) != 0) return;
     const Pid pid = internal::pid_of(const_cast<Cell&>(cell));
-    if (has_parents ? internal::is_below(cell, parents) : is_top_level(cell)) {
+    const internal::PathMatch match = internal::match_parents(cell, parents);
+    if (match == internal::PathMatch::whole) {
       matches.exact = pid;
-    } else if (!has_parents && (flags & internal::kGrain) == 0) {
+    } else if (match == internal::PathMatch::end) {
       if (matches.other_count < kMaxListed) matches.others[matches.other_count] = pid;
       ++matches.other_count;
     }
@@ -73,8 +74,12 @@ Result<Pid> find_actor(const ActorSystem& system, std::string_view name, NameMat
   }
   const Matches matches = look_up(internal::System::of(system), name, scope);
   if (matches.exact) return matches.exact;
-  if (match == NameMatch::unambiguous && matches.other_count == 1 && !name.starts_with('/'))
-    return matches.others[0];
+  const bool has_parents = name.find('/', 1) != std::string_view::npos;
+  const bool may_be_end = has_parents ? match != NameMatch::whole
+                                      : match == NameMatch::unambiguous && !name.starts_with('/');
+  if (may_be_end && matches.other_count == 1) return matches.others[0];
+  // In a cluster, the whole path may be that of an actor on another node.
+  if (match == NameMatch::whole && has_parents) return unexpected(errors::actor_not_found(name));
   return unexpected(not_found(name, matches));
 }
 

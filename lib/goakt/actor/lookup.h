@@ -8,20 +8,21 @@
 #include <string>
 #include <string_view>
 
-// Names identify actors as GoAkt's addresses do: NAME is a top-level actor, PARENT/NAME a child of
-// an actor of that name, however deep that one is. A node has at most one actor of each such name.
-// Longer paths (GRANDPARENT/PARENT/NAME) and whole addresses (Pid::path()) are accepted, too.
+// An actor is identified by its path: NAME is a top-level actor, PARENT/NAME its child, and so on.
+// Whole addresses (Pid::path()) are accepted, too.
 namespace goakt {
 
 class ActorSystem;
 
-// How find_actor() interprets a name that has no parent.
+// Whether find_actor() accepts less than the whole path, if no actor has that as its whole path.
 enum class NameMatch : std::uint8_t {
-  // NAME is the top-level actor only. For whatever changes an actor: if the top-level actor has
-  // stopped, a repeated request must not reach the child of another one.
+  whole,
+  // PARENT/NAME may be the end of the path of exactly one actor, but NAME is the top-level actor
+  // only. For whatever changes an actor: if the top-level actor has stopped, a repeated request
+  // must not reach the child of another one.
   exact,
-  // NAME is the top-level actor or, if there is none, the only actor of that name. With a leading
-  // slash, and in an address, it is the top-level actor only.
+  // NAME may also be the only actor of that name. With a leading slash, and in an address, it is
+  // the top-level actor only.
   unambiguous,
 };
 
@@ -35,7 +36,7 @@ enum class ActorScope : std::uint8_t { user, all };
                                                         std::string_view name, NameMatch match,
                                                         ActorScope scope = ActorScope::all);
 
-// Returns the part of an address that identifies the actor on its node: "a" or "parent/a". Returns
+// Returns the part of an address that identifies the actor on its node: "a" or "a/b/c". Returns
 // any other text as it is. The result refers to `address`.
 GOAKT_INTERNAL_API std::string_view exact_name(std::string_view address);
 

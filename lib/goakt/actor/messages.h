@@ -108,6 +108,13 @@ struct WatchGrain {
   static constexpr bool kControl = true;
 };
 
+// An ask that follows a node's earlier tells to a grain that has moved. The runtime replies as soon
+// as it reaches the grain on `node`, to which later tells will go. On another node, it waits in the
+// mailbox, because that node may have to pass the tells on again.
+struct FlushGrain {
+  std::string node = {};  // goakt://SYSTEM@HOST:PORT/
+};
+
 struct WatchGrainReply {
   static constexpr bool kControl = true;
 

@@ -1,5 +1,6 @@
 #include "goakt/base/address.h"
 
+#include "goakt/base/grain_id.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
@@ -66,7 +67,36 @@ std::uint32_t length(std::string_view text) {
   return static_cast<std::uint32_t>(text.size());
 }
 
+// Returns the ancestors above the direct parent, with the slash behind them. The name of a grain
+// means nothing without its kind, so the child of a grain has none.
+std::string_view upper_ancestors(std::string_view address) {
+  const std::size_t begin = address.find('/', kSystemStart);
+  if (begin == std::string_view::npos) return {};
+  const std::string_view path = address.substr(begin + 1);
+  const std::size_t parents = path.rfind('/');
+  if (parents == std::string_view::npos || parents <= top_level_path(path).size()) return {};
+  return path.substr(0, path.rfind('/', parents - 1) + 1);
+}
+
 }  // namespace
+
+std::string_view top_level_path(std::string_view path) {
+  const std::size_t slash = path.find('/');
+  if (slash == std::string_view::npos) return path;
+  return path.substr(0, path.starts_with(GrainId::kPathPrefix) ? path.find('/', slash + 1) : slash);
+}
+
+bool is_long_address(std::string_view address) {
+  return !upper_ancestors(address).empty();
+}
+
+std::string short_address(std::string_view address) {
+  const std::string_view upper = upper_ancestors(address);
+  std::string text(address);
+  if (!upper.empty())
+    text.erase(static_cast<std::size_t>(upper.data() - address.data()), upper.size());
+  return text;
+}
 
 Address::Address(const Parts& parts, Uuid incarnation)
     : system_length_(length(parts.system)),
@@ -154,16 +184,27 @@ bool Address::is_no_sender() const noexcept {
 }
 
 Address Address::child(std::string_view name, Uuid incarnation) const {
-  return Address(
-      Parts{
-          .system = system(), .host = host(), .port = port_, .parent = this->name(), .name = name},
-      incarnation);
+  return Address(Parts{.system = system(),
+                       .host = host(),
+                       .port = port_,
+                       .parent = qualified_name(),
+                       .name = name},
+                 incarnation);
 }
 
 Result<Address> Address::on_node(std::string_view node) const {
   if (is_no_sender() || node.find('/') != std::string_view::npos) return bad_format();
   return parse(
       std::string(text_).replace(kSystemStart + system_length_ + 1, host_port_length_, node));
+}
+
+Address Address::with_path(std::string_view path) const {
+  const std::size_t slash = path.rfind('/');
+  return Address(Parts{.system = system(),
+                       .host = host(),
+                       .port = port_,
+                       .parent = path.substr(0, slash == std::string_view::npos ? 0 : slash),
+                       .name = path.substr(slash + 1)});
 }
 
 Address Address::with_incarnation(Uuid incarnation) const {

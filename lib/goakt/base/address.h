@@ -15,9 +15,9 @@ namespace goakt {
 //   goakt://SYSTEM@HOST:PORT/NAME
 //   goakt://SYSTEM@HOST:PORT/PARENT/NAME
 //
-// In this library and in GoAkt up to 4.5, PARENT is only the actor's direct parent. GoAkt 4.6 lists
-// all ancestors, so PARENT may be a path such as a/b. If HOST is an IPv6 address, it is written in
-// brackets. GoAkt can neither write nor parse that form.
+// PARENT lists all ancestors, so it may be a path such as a/b. GoAkt up to 4.5 knows only the
+// direct parent; see short_address(). If HOST is an IPv6 address, it is written in brackets. GoAkt
+// can neither write nor parse that form.
 //
 // An Address also holds an incarnation, which distinguishes successive actors of the same name. The
 // incarnation is not part of the text and is transmitted separately. A default-constructed Address
@@ -72,13 +72,14 @@ class GOAKT_INTERNAL_API Address {
   // Returns the address that this actor would have on the node HOST:PORT, without an incarnation.
   // Error: invalid_argument.
   [[nodiscard]] Result<Address> on_node(std::string_view node) const;
+  // Returns the address of another actor of the same node: "a" or "a/b".
+  Address with_path(std::string_view path) const;
   Address with_incarnation(Uuid incarnation) const;
 
-  // Compares system, host, port and name, but neither parent nor incarnation: GoAkt identifies
-  // actors the same way.
+  // Compares system, host, port and the whole path, but not the incarnation.
   friend bool operator==(const Address& a, const Address& b) noexcept {
-    return a.port_ == b.port_ && a.name() == b.name() && a.system() == b.system() &&
-           a.host() == b.host();
+    return a.port_ == b.port_ && a.qualified_name() == b.qualified_name() &&
+           a.system() == b.system() && a.host() == b.host();
   }
 
   // Returns true if both addresses refer to the same incarnation. Returns false if one of the
@@ -101,13 +102,22 @@ class GOAKT_INTERNAL_API Address {
   Uuid incarnation_;
 };
 
+// Returns the beginning of a path that the registry of a cluster knows: the name of the top-level
+// actor, or the path of a grain. The result refers to `path`.
+GOAKT_INTERNAL_API std::string_view top_level_path(std::string_view path);
+
+// Returns the text of an address with only the direct parent, which every GoAkt (Go) can parse.
+GOAKT_INTERNAL_API std::string short_address(std::string_view address);
+// Returns true if short_address() returns another text.
+GOAKT_INTERNAL_API bool is_long_address(std::string_view address);
+
 }  // namespace goakt
 
 template <>
 struct std::hash<goakt::Address> {
   std::size_t operator()(const goakt::Address& address) const noexcept {
     const std::hash<std::string_view> text_hash;
-    return (text_hash(address.name()) * 31 + text_hash(address.host_port())) * 31 +
+    return (text_hash(address.qualified_name()) * 31 + text_hash(address.host_port())) * 31 +
            text_hash(address.system());
   }
 };

@@ -29,6 +29,7 @@
   X(grain_activations, refused) \
   X(grain_messages, refused) \
   X(grain_lookups, delayed) \
+  X(grain_trails, evicted) \
   X(publication_ids, evicted) \
   X(topic_tail, evicted) \
   X(replicator_messages, evicted) \

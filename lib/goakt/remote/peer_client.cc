@@ -48,7 +48,9 @@ Client::~Client() {
 
 Result<Pid> Client::pid_of(const Address& address) {
   if (address.text().starts_with(runtime_.prefix())) {
-    if (const Pid local = runtime_.actors().find(address.parent_name(), address.name()))
+    const std::string_view path = address.qualified_name();
+    const std::size_t parents = address.has_parent() ? path.rfind('/') : 0;
+    if (const Pid local = runtime_.actors().find(path.substr(0, parents), address.name()))
       return local;
     return unexpected(errors::actor_not_found(address.text()));
   }

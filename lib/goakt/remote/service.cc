@@ -1,5 +1,6 @@
 #include "goakt/remote/service.h"
 
+#include "goakt/actor/lookup.h"
 #include "goakt/remote/internal/acceptor.h"
 #include "goakt/remote/internal/client_permissions.h"
 #include "goakt/remote/internal/handler_context.h"
@@ -54,8 +55,9 @@ std::size_t Service::parked_tells() const {
 }
 
 std::uint64_t Service::tells_for_former_actors() const {
-  return node_->tell_streams.returned(
-      [this](const std::string& receiver) { return !node_->find(receiver); });
+  return node_->tell_streams.returned([this](const std::string& receiver) {
+    return !node_->runtime.actors().find(exact_name(receiver));
+  });
 }
 
 void Service::close() {

@@ -160,7 +160,7 @@ TEST_CASE("a route is evicted unless it has messages in transit") {
   const auto send = [&](const std::string& name) {
     const std::shared_ptr<NamedRoute> route = *routes->route_of(name);
     Message message = Message::make<PoisonPill>();
-    REQUIRE(route->send(message, false));
+    REQUIRE(route->send(message, IfRefused::returned));
     return std::weak_ptr(route);
   };
   const auto busy = send("far");

@@ -5,6 +5,7 @@
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/message/type.h"
+#include "goakt/actor/messages.h"
 #include "goakt/actor/quarantine/quarantine_filter.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/limits.h"
@@ -58,7 +59,8 @@ Status check_kind_capacity(const GrainKind& kind) {
 }  // namespace
 
 ActivationCause cause_of_activation(const Message& message) {
-  if (message.type().is_control || message.is<ActivateGrain>()) return {};
+  if (message.type().is_control || message.is<ActivateGrain>() || message.is<FlushGrain>())
+    return {};
   return {std::string(message.type_name())};
 }
 

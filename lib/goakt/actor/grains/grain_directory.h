@@ -63,6 +63,10 @@ class GrainDirectory {
   virtual CachedActor cached(const GrainId& id) = 0;
   virtual void forget(const GrainId& id) = 0;
 
+  // Returns a handle for an address that a grain had earlier. It is empty if that node passes on no
+  // messages, because it has left or runs GoAkt (Go).
+  virtual Pid former_handle(const Address& /*grain*/) { return {}; }
+
   // Returns false if the state, the weight or a policy of this node keeps such grains from it.
   virtual bool is_eligible(const GrainId& /*id*/) { return true; }
 

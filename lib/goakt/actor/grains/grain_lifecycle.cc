@@ -9,6 +9,7 @@
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/messages.h"
 #include "goakt/base/checked_time.h"
 
 #include <algorithm>
@@ -237,7 +238,9 @@ void Grains::take_mailbox(Cell& cell, Envelope* closed_inbox) {
   std::vector<Message> mailbox;
   drain_mailbox(cell, closed_inbox, [&](Envelope* message) {
     const bool is_tell = origin_kind(message->origin) != OriginKind::slot;
-    if ((!is_futile || (keeps_tells && is_tell)) && !is_exempt(*message->type)) {
+    const bool follows_grain =
+        !is_exempt(*message->type) || message->type == &message_type<FlushGrain>();
+    if ((!is_futile || (keeps_tells && is_tell)) && follows_grain) {
       message->next = nullptr;
       return static_cast<void>(mailbox.emplace_back(message));
     }

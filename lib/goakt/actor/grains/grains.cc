@@ -12,6 +12,7 @@
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/messages.h"
 #include "goakt/actor/ports/forwarders.h"
 #include "goakt/actor/ports/remote_cell.h"
 #include "goakt/base/limits.h"
@@ -57,8 +58,22 @@ bool accepts_messages(const Pid& actor) {
   return actor && PidAccess::cell(actor)->accepts(PidAccess::generation(actor));
 }
 
+// The same, unless new messages wait for a flush.
+bool takes_new_messages(const Pid& actor) {
+  if (!actor) return false;
+  const Cell& cell = *PidAccess::cell(actor);
+  return (cell.flags.load(std::memory_order_acquire) & (kAcceptMask | kArrived)) == kRunning &&
+         cell.is(PidAccess::generation(actor));
+}
+
 bool has_expired(const Message& message) {
   return is_expired_ask(*message.get());
+}
+
+// Returns true if later messages of the same sender must not overtake this one.
+bool leaves_trail(const Message& message) {
+  return !RemoteAccess::is_ask(*message.get()) && !message.type().is_control &&
+         !message.is<ActivateGrain>();
 }
 
 // Returns the indexes of a durable kind.
@@ -165,11 +180,11 @@ Pid Grains::find_active(const GrainId& id) const {
   const std::uint64_t pool = system_.dispatcher.normal().id();
   if (GOAKT_LIKELY(recent_grains != nullptr)) {
     const RecentGrain& last = recent_grains[id.hash() % kRecentGrains];
-    if (GOAKT_LIKELY(last.pool == pool && last.id == id && accepts_messages(last.actor)))
+    if (GOAKT_LIKELY(last.pool == pool && last.id == id && takes_new_messages(last.actor)))
       return last.actor;
   }
   const Pid actor = find(id);
-  if (!accepts_messages(actor)) return {};
+  if (!takes_new_messages(actor)) return {};
   remember_grain(pool, id, actor);
   return actor;
 }
@@ -177,7 +192,7 @@ Pid Grains::find_active(const GrainId& id) const {
 Status Grains::send(const GrainId& id, Message message, Refused then) {
   const auto now = [&]() -> Status {
     if (const Pid actor = find_active(id)) return deliver(actor, message.release(), then);
-    return route(id, std::move(message), then, /*uses_cache=*/true);
+    return route(id, std::move(message), GrainSource::this_node, then, /*uses_cache=*/true);
   };
   return emit(now, [&] { return Outgoing{id, std::move(message)}; });
 }
@@ -188,11 +203,12 @@ Duration Grains::activation_timeout(const GrainId& id) const {
                          : GrainOptions().activation_timeout;
 }
 
-Status Grains::route(const GrainId& id, Message message) {
-  return route(id, std::move(message), Refused::dead_letter, /*uses_cache=*/true);
+Status Grains::route(const GrainId& id, Message message, GrainSource source) {
+  return route(id, std::move(message), source, Refused::dead_letter, /*uses_cache=*/true);
 }
 
-Status Grains::route(const GrainId& id, Message message, Refused then, bool uses_cache) {
+Status Grains::route(const GrainId& id, Message message, GrainSource source, Refused then,
+                     bool uses_cache) {
   const auto refused = [&](Error error) {
     return reject(id, std::move(message), std::move(error), then);
   };
@@ -202,31 +218,47 @@ Status Grains::route(const GrainId& id, Message message, Refused then, bool uses
     auto resolved =
         directory != nullptr ? directory->resolve_datacenter(id) : GrainDirectory::no_datacenters();
     if (!resolved) return refused(std::move(resolved).error());
-    if (!resolved->has_datacenter()) return route(*resolved, std::move(message), then, uses_cache);
+    if (!resolved->has_datacenter())
+      return route(*resolved, std::move(message), source, then, uses_cache);
   }
   if (directory == nullptr && find_kind(GrainIdParts(id).kind) == nullptr)
     return refused(Error(ErrorCode::grain_not_registered));
   const bool locates_here = may_locate_here();
   const NonBlockingScope non_blocking;
   Shard& shard = shard_of(id);
-  for (bool may_be_cached = uses_cache && directory != nullptr;;) {
+  CachedActor cached = uses_cache && directory != nullptr ? directory->cached(id) : CachedActor();
+  // A tell that a former node passed on could be overtaken, so it waits for a confirmation.
+  const bool may_return = source == GrainSource::this_node && RemoteAccess::is_ask(*message.get());
+  if (!cached.is_confirmed && !may_return) cached = {};
+  for (;;) {
     if (!system_.running()) return refused(Error(ErrorCode::system_shutting_down));
     MutexLock lock(shard.mutex);
     const Pid actor = find(id);
-    if (accepts_messages(actor)) {
+    const auto queue = shard.queues.find(id);
+    const bool has_queue = queue != shard.queues.end();
+    const auto owner = std::exchange(cached.actor, nullptr);
+    const GrainTrails::Trail* trail = owner ? shard.trails.find(id) : nullptr;
+    const bool has_moved = trail != nullptr && (*trail)->host_port() != owner->address.host_port();
+    // After the end of a flush, the messages that it has held still wait for the grain's turn.
+    const bool is_flushing = has_queue && !queue->second.flushed_node.empty();
+    const bool must_wait =
+        RemoteAccess::held_grain(actor) &&
+        (is_flushing ? is_held(queue->second, message, source) : source != GrainSource::passed_on);
+    if (accepts_messages(actor) && !must_wait) {
       lock.unlock();
+      if (answer_flush(message)) return {};
       Status sent = deliver_early(actor, message);
       if (sent || !message) return sent;
       if (sent.error().code() != ErrorCode::dead) return refused(std::move(sent).error());
-    } else if (std::exchange(may_be_cached, false) && !actor && !shard.queues.contains(id)) {
+    } else if (owner && !actor && !has_queue && !has_moved) {
+      if (trail == nullptr && leaves_trail(message))
+        trail = &shard.trails.add(id, owner->address, system_.clock.now());
+      const GrainTrails::Trail sending = trail != nullptr ? *trail : nullptr;
       lock.unlock();
-      const auto [owner, is_confirmed] = directory->cached(id);
-      if (is_confirmed)
-        return route_or_dead_letter(system_, *owner->route, owner->address, message.release(),
-                                    false);
-      // A tell that a former node passed on could be overtaken, so it waits for a confirmation.
-      if (owner && RemoteAccess::is_ask(*message.get()))
-        return ask_unconfirmed(*owner, std::move(message));
+      if (!cached.is_confirmed) return ask_unconfirmed(*owner, std::move(message));
+      const RouteMethod method =
+          source == GrainSource::this_node ? &RemoteRoute::deliver : &RemoteRoute::pass_on;
+      return send_or_dead_letter(system_, *owner->route, method, owner->address, message.release());
     } else if (Status admitted = admit_lookup(system_, find_kind(GrainIdParts(id).kind), message);
                !admitted) {
       lock.unlock();
@@ -237,7 +269,7 @@ Status Grains::route(const GrainId& id, Message message, Refused then, bool uses
           Error(ErrorCode::mailbox_full).with_hint("too many messages are waiting for grains"));
     } else {
       ++waiting_;
-      shard.queues[id].messages.push_back(std::move(message));
+      shard.queues[id].messages.push_back({std::move(message), source});
       lock.unlock();
       resume(id, locates_here);
       return {};
@@ -248,7 +280,8 @@ Status Grains::route(const GrainId& id, Message message, Refused then, bool uses
 Status Grains::ask_unconfirmed(const RemoteActor& owner, Message ask) {
   const auto locate_again = [this](const Address& former, Message returned) {
     const GrainId id = GrainId::from_path(former.qualified_name()).value_or(GrainId());
-    static_cast<void>(route(id, std::move(returned), Refused::dead_letter, /*uses_cache=*/false));
+    static_cast<void>(route(id, std::move(returned), GrainSource::this_node, Refused::dead_letter,
+                            /*uses_cache=*/false));
   };
   Status sent = owner.route->deliver_or_return(owner.address, ask, locate_again);
   if (sent) return sent;
@@ -263,37 +296,39 @@ Status Grains::reject(const GrainId& id, Message message, Error error, Refused t
   return unexpected(std::move(error));
 }
 
-std::vector<Message> Grains::take_waiting(Shard& shard, const GrainId& id) {
-  const auto queue = shard.queues.find(id);
-  if (queue == shard.queues.end()) return {};
-  std::vector<Message> messages = std::exchange(queue->second.messages, {});
-  waiting_ -= messages.size();
-  if (const std::size_t expired = std::erase_if(messages, has_expired))
+std::vector<Grains::Waiting> Grains::take_waiting(Shard& shard, const GrainId& id,
+                                                  const ActivationCause* cause) {
+  const auto found = shard.queues.find(id);
+  if (found == shard.queues.end()) return {};
+  Queue& queue = found->second;
+  std::vector<Waiting> messages = std::exchange(queue.messages, {});
+  const std::size_t count = messages.size();
+  const auto is_over = [](const Waiting& one) { return has_expired(one.message); };
+  if (const std::size_t expired = std::erase_if(messages, is_over))
     system_.expired_asks.fetch_add(expired, std::memory_order_relaxed);
-  return messages;
-}
-
-std::vector<Message> Grains::take_with_cause(Shard& shard, const GrainId& id,
-                                             const ActivationCause& cause) {
-  std::vector<Message> taken, kept;
-  for (Message& message : take_waiting(shard, id)) {
-    std::vector<Message>& list =
-        cause_of_activation(message).message_type == cause.message_type ? taken : kept;
-    list.push_back(std::move(message));
+  if (cause != nullptr || !queue.flushed_node.empty()) {
+    for (Waiting& one : std::exchange(messages, {})) {
+      const bool stays = is_held(queue, one.message, one.source) ||
+                         (cause != nullptr &&
+                          cause_of_activation(one.message).message_type != cause->message_type);
+      (stays ? queue.messages : messages).push_back(std::move(one));
+    }
   }
-  waiting_ += kept.size();
-  if (!kept.empty()) shard.queues.at(id).messages = std::move(kept);
-  return taken;
+  waiting_ -= count - queue.messages.size();
+  return messages;
 }
 
 void Grains::take_back(const GrainId& id, std::vector<Message> mailbox) {
   if (mailbox.empty()) return;
   waiting_ += mailbox.size();
+  std::vector<Waiting> messages;
+  messages.reserve(mailbox.size());
+  for (Message& message : mailbox) messages.push_back({std::move(message), GrainSource::passed_on});
   Shard& shard = shard_of(id);
   MutexLock lock(shard.mutex);
-  std::vector<Message>& queue = shard.queues[id].messages;
-  std::ranges::move(queue, std::back_inserter(mailbox));
-  queue = std::move(mailbox);
+  std::vector<Waiting>& queue = shard.queues[id].messages;
+  std::ranges::move(queue, std::back_inserter(messages));
+  queue = std::move(messages);
 }
 
 void Grains::set_next_cause(const GrainId& id, ActivationCause cause) {
@@ -308,8 +343,9 @@ void Grains::on_actors_stopped(TimePoint) {
     auto queues = std::exchange(shard.queues, {});
     lock.unlock();
     for (auto& [id, queue] : queues)
-      for (Message& message : queue.messages)
-        static_cast<void>(reject(id, std::move(message), Error(ErrorCode::system_shutting_down)));
+      for (Waiting& waiting : queue.messages)
+        static_cast<void>(
+            reject(id, std::move(waiting.message), Error(ErrorCode::system_shutting_down)));
   }
 }
 
@@ -326,6 +362,13 @@ void Grains::resume(const GrainId& id, bool locates_here) {
   MutexLock lock(shard.mutex);
   const auto queue = shard.queues.find(id);
   if (queue == shard.queues.end() || queue->second.is_locating) return;
+  const auto may_leave = [&](const Waiting& one) {
+    return !is_held(queue->second, one.message, one.source);
+  };
+  // The end of a flush calls this again.
+  if (!queue->second.flushed_node.empty() &&
+      (find(id) || std::ranges::none_of(queue->second.messages, may_leave)))
+    return;
   // The mailbox of a grain that has set a cause is yet to come.
   if (queue->second.messages.empty() && !(queue->second.next_cause && find(id)))
     return static_cast<void>(shard.queues.erase(queue));
@@ -375,9 +418,11 @@ void Grains::locate(const GrainId& id, LookupBacklog& backlog) {
   MutexLock lock(shard.mutex);
   std::optional<ActivationCause> cause;
   if (const auto queue = shard.queues.find(id); queue != shard.queues.end()) {
-    const std::vector<Message>& messages = queue->second.messages;
-    if (const auto first = std::ranges::find_if_not(messages, has_expired); first != messages.end())
-      cause = std::exchange(queue->second.next_cause, {}).value_or(cause_of_activation(*first));
+    const std::vector<Waiting>& messages = queue->second.messages;
+    const auto first = std::ranges::find_if_not(messages, has_expired, &Waiting::message);
+    if (first != messages.end())
+      cause =
+          std::exchange(queue->second.next_cause, {}).value_or(cause_of_activation(first->message));
   }
   if (!cause) take_waiting(shard, id);
   lock.unlock();
@@ -394,14 +439,17 @@ void Grains::locate(const GrainId& id, LookupBacklog& backlog) {
       });
 }
 
-void Grains::pass_on(const RemoteActor& owner, Message message) {
+void Grains::pass_on(const RemoteActor& owner, Waiting waiting) {
+  Message& message = waiting.message;
   // A node that stops waits for these as for the messages of actors that have moved, unless their
   // sender stops with it.
   const Pid sender = sender_of(message.get()->origin);
   if (!sender.is_local() || sender.is_system())
     forwarders_of(system_).note_message(message.get()->origin);
+  const RouteMethod method =
+      waiting.source == GrainSource::this_node ? &RemoteRoute::deliver_held : &RemoteRoute::pass_on;
   static_cast<void>(
-      route_or_dead_letter(system_, *owner.route, owner.address, message.release(), true));
+      send_or_dead_letter(system_, *owner.route, method, owner.address, message.release()));
 }
 
 void Grains::on_located(const GrainId& id, LookupBacklog& backlog, const ActivationCause& cause,
@@ -419,15 +467,18 @@ void Grains::on_located(const GrainId& id, LookupBacklog& backlog, const Activat
   Shard& shard = shard_of(id);
   MutexLock lock(shard.mutex);
   for (int rounds = !owner ? 1 : *owner ? kRounds : 0; rounds > 0; --rounds) {
-    std::vector<Message> messages =
-        fails_one_type ? take_with_cause(shard, id, cause) : take_waiting(shard, id);
+    if (owner) flush_if_moved(shard, id, &**owner);
+    std::vector<Waiting> messages = take_waiting(shard, id, fails_one_type ? &cause : nullptr);
     if (messages.empty()) break;
+    if (owner && std::ranges::any_of(messages, leaves_trail, &Waiting::message) &&
+        shard.trails.find(id) == nullptr)
+      shard.trails.add(id, (*owner)->address, system_.clock.now());
     lock.unlock();
-    for (Message& message : messages) {
+    for (Waiting& waiting : messages) {
       if (owner)
-        pass_on(**owner, std::move(message));
+        pass_on(**owner, std::move(waiting));
       else
-        static_cast<void>(reject(id, std::move(message), owner.error().clone()));
+        static_cast<void>(reject(id, std::move(waiting.message), owner.error().clone()));
     }
     lock.lock();
   }
@@ -445,27 +496,43 @@ Result<Pid> Grains::activate(const GrainId& id, const ActivationCause& cause) {
   GOAKT_CHECK(admit_activation(kind, id, cause));
   GOAKT_TRY(const Pid actor, create_grain(kind, id));
   Cell& cell = *PidAccess::cell(actor);
+  open_mailbox(id, cell);
+  release_turn(cell);
+  keep_within_limit(kind);
+  return actor;
+}
+
+void Grains::open_mailbox(const GrainId& id, Cell& cell) {
+  const Pid actor = pid_of(cell);
   Shard& shard = shard_of(id);
   MutexLock lock(shard.mutex);
-  for (std::vector<Message> messages; !(messages = take_waiting(shard, id)).empty();) {
+  for (;;) {
+    flush_if_moved(shard, id, nullptr);
+    std::vector<Waiting> messages = take_waiting(shard, id);
+    if (messages.empty()) break;
     lock.unlock();
     // They have been accepted, so they may exceed the capacity of the mailbox.
-    for (Message& message : messages) {
+    for (Waiting& waiting : messages) {
+      Message& message = waiting.message;
       if (message.type().is_control)
         post_control(cell, PidAccess::generation(actor), message.release(), nullptr);
-      else
+      else if (!answer_flush(message))
         add_to_mailbox(cell, message.release());
     }
     lock.lock();
   }
-  cell.flags.fetch_xor(kStarting | kRunning, std::memory_order_release);
-  if (const auto observed = shard.observers.find(id); observed != shard.observers.end())
-    observed->second(actor);
+  const auto queue = shard.queues.find(id);
+  if (queue != shard.queues.end() && !queue->second.flushed_node.empty())
+    cell.flags.fetch_or(kArrived, std::memory_order_relaxed);
+  else if (cell.has(kArrived))
+    cell.flags.fetch_and(~std::uint32_t{kArrived}, std::memory_order_release);
+  if (is_starting(actor)) {
+    cell.flags.fetch_xor(kStarting | kRunning, std::memory_order_release);
+    if (const auto observed = shard.observers.find(id); observed != shard.observers.end())
+      observed->second(actor);
+  }
   lock.unlock();
-  release_turn(cell);
   resume(id);
-  keep_within_limit(kind);
-  return actor;
 }
 
 bool Grains::observe(const GrainId& id, Observer observer) {

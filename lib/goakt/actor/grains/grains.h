@@ -2,6 +2,7 @@
 
 #include "goakt/actor/grains/grain_directory.h"
 #include "goakt/actor/grains/grain_kind.h"
+#include "goakt/actor/grains/grain_trails.h"
 #include "goakt/actor/grains/lookup_backlog.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/hooks.h"
@@ -30,8 +31,11 @@ namespace goakt::internal {
 // stay there until the GrainDirectory has found the grain in the cluster or has activated it. When
 // a grain is deactivated, the messages left in its mailbox also move to its waiting queue.
 //
-// Invariant: while a grain's mailbox accepts messages, its waiting queue is empty, so a new message
-// cannot overtake an older one. Thread-safe.
+// If a grain is found on another node than the one to which this node has sent its last tells, new
+// messages are held in the queue until a FlushGrain has followed those tells.
+//
+// Invariant: while a grain's mailbox accepts messages, its waiting queue is empty, or its cell has
+// the flag kArrived. So a new message cannot overtake an older one. Thread-safe.
 class Grains final : public GrainHooks {
  public:
   explicit Grains(System& system) : system_(system) {}
@@ -54,7 +58,7 @@ class Grains final : public GrainHooks {
   Pid find(const GrainId& id) const;
   Pid find_active(const GrainId& id) const override;
   Status send(const GrainId& id, Message message, Refused then) override;
-  Status route(const GrainId& id, Message message) override;
+  Status route(const GrainId& id, Message message, GrainSource source) override;
   Duration activation_timeout(const GrainId& id) const override;
 
   bool has_waiting_messages() const { return waiting_ != 0; }
@@ -96,15 +100,30 @@ class Grains final : public GrainHooks {
   static constexpr std::size_t kReservedWaiting = 100'000;
   static constexpr std::size_t kShortQueue = 100;
 
+  struct Waiting {
+    Message message;
+    GrainSource source;
+  };
+
   struct Queue {
-    std::vector<Message> messages;
+    std::vector<Waiting> messages;
+    // The node through which a flush is following earlier tells, or empty.
+    std::string flushed_node = {};
     bool is_locating = false;  // or waits for its turn to be
     std::optional<ActivationCause> next_cause = {};
+  };
+
+  struct Flush {
+    GrainId id;
+    GrainTrails::Trail former;
+    std::string node;  // for FlushGrain
+    TimePoint deadline;
   };
 
   struct alignas(64) Shard {
     Mutex mutex;
     std::unordered_map<GrainId, Queue> queues GOAKT_GUARDED_BY(mutex);
+    GrainTrails trails GOAKT_GUARDED_BY(mutex);
     std::unordered_map<GrainId, Observer> observers GOAKT_GUARDED_BY(mutex);
   };
 
@@ -114,14 +133,18 @@ class Grains final : public GrainHooks {
 
   Shard& shard_of(const GrainId& id) { return shards_[id.hash() % shards_.size()]; }
 
-  Status route(const GrainId& id, Message message, Refused then, bool uses_cache);
+  Status route(const GrainId& id, Message message, GrainSource source, Refused then,
+               bool uses_cache);
   // Sends an ask to a node that may no longer have the grain, and then returns it.
   Status ask_unconfirmed(const RemoteActor& owner, Message ask);
-  // Returns the waiting messages of the grain, without the asks that are over.
-  std::vector<Message> take_waiting(Shard& shard, const GrainId& id) GOAKT_REQUIRES(shard.mutex);
-  // As above, but leaves the messages with another cause in the queue, in their order.
-  std::vector<Message> take_with_cause(Shard& shard, const GrainId& id,
-                                       const ActivationCause& cause) GOAKT_REQUIRES(shard.mutex);
+  // Returns the waiting messages of the grain, without the asks that are over. Those that are held,
+  // or have another cause than a given one, stay in the queue in their order.
+  std::vector<Waiting> take_waiting(Shard& shard, const GrainId& id,
+                                    const ActivationCause* cause = nullptr)
+      GOAKT_REQUIRES(shard.mutex);
+  // Moves the waiting messages into the mailbox, and lets later ones go there directly unless some
+  // are held. Requires the turn of the grain, which is running afterwards.
+  void open_mailbox(const GrainId& id, Cell& cell);
   // The end of an activation calls these before and after its cell leaves the table of names.
   void take_back(const GrainId& id, std::vector<Message> mailbox);
   // If `locates_here`, a lookup that is due may begin on the calling thread.
@@ -135,9 +158,22 @@ class Grains final : public GrainHooks {
   void locate(const GrainId& id, LookupBacklog& backlog);
   void on_located(const GrainId& id, LookupBacklog& backlog, const ActivationCause& cause,
                   const Result<GrainDirectory::Owner>& owner);
-  void pass_on(const RemoteActor& owner, Message message);
+  void pass_on(const RemoteActor& owner, Waiting waiting);
   Status reject(const GrainId& id, Message message, Error error,
                 Refused then = Refused::dead_letter);
+
+  // -- The order of tells (grain_order.cc)
+
+  // Returns true if the message has to wait for the end of a flush.
+  static bool is_held(const Queue& queue, const Message& message, GrainSource source);
+  // For a message that has reached the grain. Returns true if it is a flush that ends here.
+  bool answer_flush(const Message& message) const;
+  // Begins a flush if the last tells went to another node than that of `owner`, which is null for
+  // this node.
+  void flush_if_moved(Shard& shard, const GrainId& id, const RemoteActor* owner)
+      GOAKT_REQUIRES(shard.mutex);
+  void send_flush_after(Duration delay, std::shared_ptr<const Flush> flush);
+  void end_flush(const GrainId& id);
 
   System& system_;
   Mutex kinds_mutex_;

@@ -3,6 +3,7 @@
 #include "goakt/actor/extension.h"
 #include "goakt/actor/grains/grains.h"
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/origin.h"
@@ -11,6 +12,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
+#include "goakt/base/address.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/thread_role.h"
 
@@ -156,17 +158,30 @@ Status check_replayable(const DeadLetter& letter) {
   return {};
 }
 
+Result<Pid> current_receiver_of(const ActorSystem& system, const DeadLetter& letter) {
+  const internal::System& runtime = internal::System::of(system);
+  const auto address = Address::parse(letter.receiver);
+  Result<Pid> actor =
+      runtime.hooks.names && address && address->system() == system.name()
+          ? internal::find_by_name(runtime, address->qualified_name(), internal::NameUse::tell)
+          : find_actor(system, letter.receiver, NameMatch::whole, ActorScope::user);
+  if (actor || !(actor.error().is(ErrorCode::actor_not_found) ||
+                 actor.error().is(ErrorCode::ambiguous_name)))
+    return actor;
+  return fail(ErrorCode::actor_not_found, "no actor " + letter.receiver + " now");
+}
+
 Status tell_again(const ActorSystem& system, const DeadLetter& letter) {
   const auto named = [&](std::string_view address) {
     return find_actor(system, address, NameMatch::exact, ActorScope::user).value_or(Pid());
   };
   GOAKT_CHECK(check_replayable(letter));
   const auto grain = GrainId::from_path(exact_name(letter.receiver));
-  const Pid to = named(letter.receiver);
-  if (!to && !grain)
-    return fail(ErrorCode::actor_not_found, "no actor " + letter.receiver + " now");
   GOAKT_TRY(Message copy, letter.message->copy());
-  if (!grain) return internal::send(to, copy.release(), named(letter.sender));
+  if (!grain) {
+    GOAKT_TRY(const Pid to, current_receiver_of(system, letter));
+    return internal::send(to, copy.release(), named(letter.sender));
+  }
 
   internal::System& runtime = internal::System::of(system);
   if (!runtime.ports.grains &&

@@ -85,8 +85,12 @@ GOAKT_INTERNAL_API void replay_dead_letters_if(
     const std::function<bool(const DeadLetter&)>& replay);
 // Fails with invalid_message if the message is not kept, or if a replay could apply it twice.
 [[nodiscard]] GOAKT_INTERNAL_API Status check_replayable(const DeadLetter& letter);
-// Sends a copy of a dead letter's message as a tell to the actor that now has the receiver's
-// address, or to its grain. After an error, the caller keeps the letter. Errors: invalid_message,
+// Returns the actor that now has the path of a dead letter's receiver, on any member. May block.
+// Errors: actor_not_found, and those of the store of names.
+[[nodiscard]] GOAKT_INTERNAL_API Result<Pid> current_receiver_of(const ActorSystem& system,
+                                                                 const DeadLetter& letter);
+// Sends a copy of a dead letter's message as a tell to that actor, or to its grain.
+// After an error, the caller keeps the letter. Errors: invalid_message,
 // actor_not_found, grain_not_registered, and those of a tell.
 [[nodiscard]] GOAKT_INTERNAL_API Status tell_again(const ActorSystem& system,
                                                    const DeadLetter& letter);

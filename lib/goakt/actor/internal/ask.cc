@@ -192,8 +192,8 @@ Result<Message> ask_inactive_grain(System& system, const GrainId& id, Message me
     blocked.emplace(*this_thread.running, Awaited{nullptr, std::make_shared<GrainId>(id)}, origin);
   {
     const StoreSendingScope sending;
-    static_cast<void>(
-        system.hooks.grains->route(id, std::move(message)));  // An error is the reply.
+    static_cast<void>(system.hooks.grains->route(
+        id, std::move(message), GrainSource::this_node));  // An error is the reply.
   }
   if (has_reply_within(system, *slot, timeout)) return take_reply(*slot);
   return give_up(system, *slot, id, type, timeout);

@@ -157,7 +157,7 @@ bool is_exempt(const MessageType& type) {
          &type == &message_type<PoisonPill>() || &type == &message_type<TimerFired>() ||
          &type == &message_type<WakeUp>() || &type == &message_type<WatchGrainReply>() ||
          &type == &message_type<Confirmed>() || &type == &message_type<FlowFailed>() ||
-         type.name == kDeliveryCommand;
+         &type == &message_type<FlushGrain>() || type.name == kDeliveryCommand;
 }
 
 void dead_letter(Cell& cell, Envelope* message, const Error& reason) {

@@ -198,7 +198,8 @@ bool follow_grain(const Pid& to, Envelope* message, const Error& refusal) {
       refusal.code() == ErrorCode::dead || refusal.code() == ErrorCode::suspended;
   const auto grain = is_ending ? grain_of(to) : std::nullopt;
   if (!grain) return false;
-  static_cast<void>(PidAccess::cell(to)->system->hooks.grains->route(*grain, Message(message)));
+  static_cast<void>(PidAccess::cell(to)->system->hooks.grains->route(*grain, Message(message),
+                                                                     GrainSource::passed_on));
   return true;
 }
 

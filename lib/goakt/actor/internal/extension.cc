@@ -3,6 +3,7 @@
 #include "goakt/actor/grain.h"
 #include "goakt/actor/internal/system.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace goakt::internal {
@@ -33,16 +34,27 @@ void delete_object(Cell& cell) {
 
 void append_path(const Cell& cell, std::string& out) {
   out += cell.system->address_prefix();
-  if (!is_top_level(cell)) {
-    // Grains of different kinds may have the same name.
-    if (cell.parent->has(kGrain)) out.append(cell.parent->parent->name()).append("/");
-    out.append(cell.parent->name()).append("/");
+  if (is_top_level(cell)) return static_cast<void>(out += cell.name());
+  // A tree may be too deep for recursion, so the path is written backwards and then turned.
+  const auto turn_from = [&out](std::size_t begin) {
+    std::reverse(out.data() + begin, out.data() + out.size());
+  };
+  const std::size_t begin = out.size();
+  for (const Cell* level = &cell; level != nullptr; level = level->parent) {
+    const std::size_t name = out.size();
+    out += level->name();
+    turn_from(name);
+    if (is_top_level(*level)) break;
+    out += '/';
   }
-  out += cell.name();
+  turn_from(begin);
 }
 
 std::string path_of(const Cell& cell) {
+  // One allocation is enough for most actors.
+  constexpr std::size_t kUsualPath = 64;
   std::string path;
+  path.reserve(cell.system->address_prefix().size() + kUsualPath);
   append_path(cell, path);
   return path;
 }

@@ -137,6 +137,13 @@ enum class Refused : std::uint8_t {
 
 // -- Grains: messages to a GrainId, and cells with the flag kGrain
 
+// Where a message for a grain comes from.
+enum class GrainSource : std::uint8_t {
+  this_node,
+  other_node,  // that of its sender
+  passed_on,   // a mailbox of the grain, or a node between the sender's and this one
+};
+
 // The interface through which the actor runtime finds grains and sends messages to them.
 class GrainHooks : public Feature {
  public:
@@ -146,7 +153,7 @@ class GrainHooks : public Feature {
   // message has become a dead letter, and its ask has failed.
   virtual Status send(const GrainId& id, Message message, Refused then) = 0;
   // As send() with Refused::dead_letter, for a grain that was not found to be active. Never blocks.
-  virtual Status route(const GrainId& id, Message message) = 0;
+  virtual Status route(const GrainId& id, Message message, GrainSource source) = 0;
   // Returns how long an activation may take. For a kind that this node lacks, that is the default.
   virtual Duration activation_timeout(const GrainId& id) const = 0;
 

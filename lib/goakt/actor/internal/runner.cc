@@ -236,7 +236,8 @@ bool passes_to_newer_member(Cell& cell, ReceiveContext& ctx, Envelope& message) 
 [[gnu::noinline]] void call_without_entry(Cell& cell, ReceiveContext& ctx, Envelope& message) {
   if (message.type == kTimerFired)
     handle_timer(cell, ctx, message);
-  else if (message.type == &message_type<ActivateGrain>())
+  else if (message.type == &message_type<ActivateGrain>() ||
+           message.type == &message_type<FlushGrain>())
     ctx.response(Ack());
   else if (passes_to_newer_member(cell, ctx, message))
     Access::outcome(ctx) |= Access::kTaken;

@@ -250,14 +250,7 @@ Status claim_name(System& system, SpawnRequest& request, Cell*& cell, Pid& exist
       continue;
     }
     if (cell == nullptr) cell = &make_cell(system, request);
-    bool wire_address_taken;
-    if (system.names.insert(*cell, wire_address_taken)) return {};
-    if (wire_address_taken)
-      return unexpected(errors::actor_already_exists(request.name)
-                            .with_hint("another actor on this node has the address " +
-                                       std::string(request.parent->name()) + "/" +
-                                       std::string(request.name) +
-                                       ", which names only the parent; rename one of the two"));
+    if (system.names.insert(*cell)) return {};
   }
 }
 
@@ -425,8 +418,7 @@ Result<Pid> create_unstarted(System& system, SpawnRequest request) {
     discard_cell(cell);
     return fail(ErrorCode::system_shutting_down);
   }
-  bool is_address_taken;
-  const bool is_inserted = system.names.insert(cell, is_address_taken);
+  const bool is_inserted = system.names.insert(cell);
   GOAKT_ASSERT(is_inserted);
   cell.kind->actors.fetch_add(1, std::memory_order_relaxed);
   return pid_of(cell);

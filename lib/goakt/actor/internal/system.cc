@@ -205,9 +205,8 @@ Cell& make_guardian(System& system, Cell* parent, std::string_view name,
   cell.inbox.open(cell.generation.load(std::memory_order_relaxed));
   cell.control.store(nullptr, std::memory_order_relaxed);
   cell.flags.store(kRunning | kSystemActor | kLongLived | flags, std::memory_order_release);
-  bool taken;
   if (parent != nullptr) {
-    system.names.insert(cell, taken);
+    system.names.insert(cell);
     SpinLockGuard lock(system.children_lock(*parent));
     cell.next_sibling = parent->first_child;
     if (parent->first_child != nullptr) parent->first_child->previous_sibling = &cell;

@@ -7,7 +7,9 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/ports/forwarders.h"
+#include "goakt/actor/ports/local_actors.h"
 #include "goakt/actor/ports/move.h"
+#include "goakt/base/address.h"
 
 #include <chrono>
 #include <memory>
@@ -17,17 +19,34 @@ namespace goakt::internal {
 
 namespace {
 
-// Returns true if messages by name go through the directory, given the result of the local search.
-// Around a move or a start, the directory keeps messages from overtaking earlier ones.
-bool needs_directory(const Result<Pid>& local) {
-  if (!local) return local.error().is(ErrorCode::actor_not_found);
-  return PidAccess::cell(*local)->has(kDeparting | kArrived);
+// A name may begin with a slash, to say that it is a whole path.
+std::string_view without_root(std::string_view name) {
+  return name.substr(name.starts_with('/') ? 1 : 0);
+}
+
+// The name of a local actor may be its address.
+std::string_view route_name(std::string_view name, const Result<Pid>& local) {
+  return without_root(local ? exact_name(name) : name);
 }
 
 }  // namespace
 
 Result<Pid> ClusterNames::find_here(std::string_view name) const {
-  return find_actor(*system_.facade, name, NameMatch::exact, ActorScope::user);
+  return find_actor(*system_.facade, name, NameMatch::whole, ActorScope::user);
+}
+
+// Around a move or a start, the directory keeps messages from overtaking earlier ones.
+bool ClusterNames::needs_directory(std::string_view name, const Result<Pid>& local) const {
+  if (!local && !local.error().is(ErrorCode::actor_not_found)) return false;
+  const LocalActors actors(system_);
+  const std::string_view path = without_root(name);
+  const bool is_descendant = top_level_path(path) != path;
+  if (!local && !is_descendant) return true;
+  const Cell* top = PidAccess::cell(local ? *local : actors.find(top_level_path(path)));
+  while (top != nullptr && !top->has(kGrain) && !is_top_level(*top)) top = top->parent;
+  if (top == nullptr || top->has(kDeparting) || (top->has(kArrived) && !top->has(kGrain)))
+    return true;
+  return !local && actors.find_descendant(path).has_value();
 }
 
 Result<Pid> ClusterNames::find_elsewhere(std::string_view name, NameUse use) {
@@ -41,29 +60,35 @@ Result<Pid> ClusterNames::find_elsewhere(std::string_view name, NameUse use) {
 
 Result<Pid> ClusterNames::find(std::string_view name, NameUse use) {
   Result<Pid> actor = find_here(name);
-  if (use == NameUse::route) {
-    if (!needs_directory(actor)) return actor;
-    if (actor) return directory_.handle_of(name_view(*actor)).value_or(*actor);
-    return directory_.handle_of(name);
+  if (!needs_directory(name, actor)) return actor;
+  const std::string_view path = route_name(name, actor);
+  if (use == NameUse::lookup || use == NameUse::command) {
+    if (actor) return actor;
+    return find_elsewhere(path, use);
   }
-  if (actor || !actor.error().is(ErrorCode::actor_not_found)) return actor;
-  if (use == NameUse::lookup || use == NameUse::command) return find_elsewhere(name, use);
-  const Pid cached = directory_.cached(name);
-  actor = cached ? Result<Pid>(cached) : find_elsewhere(name, use);
-  if (use == NameUse::ask && actor && !actor->is_local()) return directory_.handle_of(name);
+  if (!actor && use != NameUse::route) {
+    // The cache knows only top-level actors, so the first message to a descendant looks for it.
+    const Pid cached = top_level_path(path) == path || directory_.is_routing(path)
+                           ? directory_.cached(path)
+                           : Pid();
+    actor = cached ? Result<Pid>(cached) : find_elsewhere(path, use);
+    if (!actor) return actor;
+  }
+  Result<Pid> route = directory_.handle_of(path);
+  if (route || !actor) return route;
   return actor;
 }
 
 void ClusterNames::find_async(std::string_view name, std::function<void(Result<Pid>)> done) {
   Result<Pid> actor = find_here(name);
-  if (actor || !actor.error().is(ErrorCode::actor_not_found)) return done(std::move(actor));
-  directory_.discover(name, std::move(done));
+  if (actor || !needs_directory(name, actor)) return done(std::move(actor));
+  directory_.discover(without_root(name), std::move(done));
 }
 
 Status ClusterNames::deliver(std::string_view name, Message& message) {
   Result<Pid> to = find_here(name);
-  if (needs_directory(to)) {
-    Status sent = directory_.tell(to ? name_view(*to) : name, message);
+  if (needs_directory(name, to)) {
+    Status sent = directory_.tell(route_name(name, to), message);
     // A local actor does not depend on the cluster.
     if (sent || !to || !sent.error().is(ErrorCode::cluster_quorum)) return sent;
   }

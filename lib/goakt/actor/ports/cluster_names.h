@@ -17,6 +17,7 @@ class System;
 // the Directory. An actor that has just started or moved here is an exception: earlier messages to
 // its name may still wait for a lookup, or travel through its former node. For a while, new
 // messages therefore also go through the Directory, so that they cannot overtake the earlier ones.
+// The same holds for the paths of its descendants.
 class ClusterNames final : public NameHooks {
  public:
   ClusterNames(System& system, Directory& directory) : system_(system), directory_(directory) {}
@@ -31,6 +32,8 @@ class ClusterNames final : public NameHooks {
 
  private:
   Result<Pid> find_here(std::string_view name) const;
+  // Returns true if messages by name go through the directory, given the result of find_here().
+  bool needs_directory(std::string_view name, const Result<Pid>& local) const;
   // Blocks.
   Result<Pid> find_elsewhere(std::string_view name, NameUse use);
 

@@ -19,7 +19,8 @@ namespace goakt {
 class RemoteRoute;
 
 // The interface to the cluster's actor registry, which records the node that owns the name of each
-// top-level actor. The names of children are local to their parents, and are not registered. If
+// top-level actor. Descendants are not registered, and are found by their paths on the node of
+// their top-level actor. If
 // several nodes have set the same cron schedule, they also use the registry to agree on which node
 // sends each scheduled message. The folder cluster/ implements this interface.
 //

@@ -4,13 +4,37 @@
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/base/grain_id.h"
+#include "goakt/base/address.h"
+#include "goakt/base/errors.h"
 
 #include <utility>
 
 namespace goakt {
 
 using internal::Cell;
+
+namespace {
+
+// The guardians are no part of a path.
+internal::PathMatch match_path(const Cell& cell, std::string_view parents) {
+  if (!parents.empty() && is_top_level(cell)) return internal::PathMatch::none;
+  return internal::match_parents(cell, parents);
+}
+
+// Returns the actor in any state.
+Pid actor_with_path(const internal::System& system, std::string_view path) {
+  const std::size_t slash = path.rfind('/');
+  if (slash == 0) return {};
+  const std::string_view parents = path.substr(0, slash == std::string_view::npos ? 0 : slash);
+  Pid found;
+  system.names.visit(path.substr(slash + 1), [&](const Cell& cell) {
+    if (match_path(cell, parents) == internal::PathMatch::whole)
+      found = internal::pid_of(const_cast<Cell&>(cell));
+  });
+  return found;
+}
+
+}  // namespace
 
 LocalActors::LocalActors(ActorSystem& system) : system_(internal::System::of(system)) {}
 
@@ -31,30 +55,54 @@ Pid LocalActors::system_guardian() const {
 }
 
 Pid LocalActors::find(std::string_view parent, std::string_view name) const {
-  Pid found;
+  Pid whole, end;
+  std::size_t ends = 0;
   system_.names.visit(name, [&](const Cell& cell) {
     if (cell.has(internal::kStarting)) return;
-    if (is_top_level(cell) ? parent.empty() : !parent.empty() && internal::is_below(cell, parent))
-      found = internal::pid_of(const_cast<Cell&>(cell));
+    const internal::PathMatch match = match_path(cell, parent);
+    if (match == internal::PathMatch::none) return;
+    const bool is_whole = match == internal::PathMatch::whole;
+    (is_whole ? whole : end) = internal::pid_of(const_cast<Cell&>(cell));
+    if (!is_whole) ++ends;
   });
-  return found;
+  return whole || parent.empty() || ends != 1 ? whole : end;
 }
 
-Pid LocalActors::find_starting(std::string_view name) const {
-  const auto found = system_.names.find_child(*system_.user, name);
-  const Pid actor = internal::PidAccess::make(found.cell, found.generation);
-  return internal::is_starting(actor) ? actor : Pid();
+Pid LocalActors::find(std::string_view path) const {
+  const Pid actor = actor_with_path(system_, path);
+  return internal::is_starting(actor) ? Pid() : actor;
 }
 
-Result<bool> LocalActors::has_actor(std::string_view name) const {
+Pid LocalActors::find_starting(std::string_view path) const {
+  const Pid actor = actor_with_path(system_, path);
+  // The messages of a grain wait in its queue.
+  const bool takes_messages =
+      internal::is_starting(actor) && !internal::PidAccess::cell(actor)->has(internal::kGrain);
+  return takes_messages ? actor : Pid();
+}
+
+Result<Pid> LocalActors::find_descendant(std::string_view path) const {
+  if (const Pid actor = find(path)) return actor;
+  // In the order in which a child that arrives passes these states. A local handle is a forwarder.
+  if (const Pid stand_in = find_moved(path); stand_in && !stand_in.is_local()) return stand_in;
+  if (const Pid actor = actor_with_path(system_, path)) return actor;
+  const Pid top = actor_with_path(system_, top_level_path(path));
+  if (!top || internal::PidAccess::cell(top)->has(internal::kStarting | internal::kDeparting))
+    return fail(ErrorCode::relocation_in_progress);
+  return unexpected(errors::actor_not_found(path));
+}
+
+Result<bool> LocalActors::has_actor(std::string_view path) const {
+  const std::string_view top = top_level_path(path);
   // In the order in which an actor passes these states.
-  if (find_starting(name)) return fail(ErrorCode::relocation_in_progress);
-  const auto slash = name.starts_with(GrainId::kPathPrefix) ? name.find('/') : name.npos;
-  const Pid actor =
-      slash == name.npos ? find({}, name) : find(name.substr(0, slash), name.substr(slash + 1));
-  if (!actor) return false;
+  if (find_starting(top)) return fail(ErrorCode::relocation_in_progress);
+  if (!find(top)) return false;
   if (are_actors_paused()) return fail(ErrorCode::relocation_in_progress);
-  return true;
+  if (top == path) return true;
+  Result<Pid> descendant = find_descendant(path);
+  if (descendant || descendant.error().is(ErrorCode::actor_not_found))
+    return descendant.has_value();
+  return unexpected(std::move(descendant).error());
 }
 
 Pid LocalActors::add_system_actor(std::string_view name, std::unique_ptr<Actor> object,

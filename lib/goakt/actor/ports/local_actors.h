@@ -47,22 +47,28 @@ class GOAKT_INTERNAL_API LocalActors {
   Pid add_system_actor(std::string_view name, std::unique_ptr<Actor> object,
                        const Behaviour& behaviour) const;
 
-  // Returns the actor of that name under `parent`, or at the top level if `parent` is empty. Also
-  // finds system actors and actors that are suspended or stopping. Returns an empty handle if there
-  // is none.
+  // Returns the actor with that whole path. Also finds system actors and actors that are suspended
+  // or stopping. Returns an empty handle if there is none.
+  Pid find(std::string_view path) const;
+  // The same for the name under `parent`, or at the top level if `parent` is empty. As in an
+  // address of GoAkt (Go), `parent` may be only the end of a path, if that fits exactly one actor.
   Pid find(std::string_view parent, std::string_view name) const;
-  // Returns the top-level actor of that name if it is starting, or an empty handle. Other nodes can
-  // find it as soon as it has claimed its name, so RemoteAccess accepts messages for it.
-  Pid find_starting(std::string_view name) const;
+  // Returns the actor with that path if it is starting, or an empty handle. Other nodes can find it
+  // as soon as its top-level actor has claimed its name, so RemoteAccess accepts messages for it.
+  Pid find_starting(std::string_view path) const;
+  // Returns what takes the messages for a descendant of a top-level actor of this node: the actor,
+  // which may be starting, or its stand-in after a move. Errors: actor_not_found;
+  // relocation_in_progress while the tree arrives or leaves, and after it has left.
+  [[nodiscard]] Result<Pid> find_descendant(std::string_view path) const;
   // Returns all user actors at the top level, including those that are starting.
   std::vector<Pid> top_level_actors() const;
   // Returns the former handle of a top-level actor that has moved to another node (move.h), or an
   // empty one.
   Pid find_moved(std::string_view name) const;
-  // Returns true if the top-level actor of that name, or the grain with that path, runs on this
+  // Returns true if the actor or the grain with that path runs on this
   // node, or waits here for the end of its move. Error: relocation_in_progress while it is starting
   // or paused, because it may never handle a message here.
-  [[nodiscard]] Result<bool> has_actor(std::string_view name) const;
+  [[nodiscard]] Result<bool> has_actor(std::string_view path) const;
 
   // From that time on, the user actors of this node start no turn, until another call sets a later
   // time. TimePoint::max() is never. With TimePoint::min(), running turns also end after their

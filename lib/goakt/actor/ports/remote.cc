@@ -70,6 +70,20 @@ Status RemoteAccess::tell(RefView to, Message message, const Pid& from) const {
   return internal::deliver(system_, to, message.release());
 }
 
+void RemoteAccess::accept_tell(const GrainId& to, Message message, const Pid& from,
+                               bool is_passed_on) const {
+  message.get()->origin = internal::origin_of_actor(from);
+  static_cast<void>(system_.hooks.grains->route(
+      to, std::move(message),
+      is_passed_on ? internal::GrainSource::passed_on : internal::GrainSource::other_node));
+}
+
+std::optional<GrainId> RemoteAccess::held_grain(const Pid& actor) {
+  const internal::Cell* const cell = internal::PidAccess::cell(actor);
+  if (cell == nullptr || !cell->has(internal::kArrived)) return std::nullopt;
+  return internal::grain_of(actor);
+}
+
 void RemoteAccess::tell_urgently(const Pid& to, Message message, const Pid& from) const {
   message.get()->origin = internal::origin_of_actor(from);
   if (const auto remote = internal::remote_actor(to))
@@ -88,6 +102,9 @@ void deliver_opened_ask(internal::System& system, RefView to, Message message,
   if (!message) return;
   message.get()->origin = origin;
   const internal::NonBlockingScope non_blocking;
+  if (to.grain() != nullptr && message.is<internal::FlushGrain>())
+    return static_cast<void>(system.hooks.grains->route(*to.grain(), std::move(message),
+                                                        internal::GrainSource::other_node));
   Status sent = actor != nullptr && internal::is_starting(*actor)
                     ? internal::deliver_early(*actor, message)
                     : internal::deliver(system, to, message.release());
@@ -139,6 +156,11 @@ void RemoteAccess::ask(RefView to, Message message, const Pid& from, TimePoint l
 }
 
 void RemoteAccess::forward(const Pid& to, Message message, bool was_held) const {
+  if (internal::is_starting(to)) {
+    if (const Status sent = internal::deliver_early(to, message); !sent && message)
+      reject(to.path(), std::move(message), sent.error());
+    return;
+  }
   if (was_held)
     internal::deliver_held(system_, to, std::move(message));
   else
@@ -150,6 +172,13 @@ void RemoteAccess::forward(const Pid& to, Message message, bool was_held) const 
 void RemoteAccess::forward(const RemoteActor& to, Message message, bool was_held) const {
   static_cast<void>(
       internal::route_or_dead_letter(system_, *to.route, to.address, message.release(), was_held));
+}
+
+Status RemoteAccess::try_forward(const Pid& to, Message message) const {
+  if (internal::is_starting(to)) return internal::deliver_early(to, message);
+  Status sent = internal::deliver(to, message.release());
+  system_.dispatcher.normal().flush_lane();
+  return sent;
 }
 
 void RemoteAccess::reject(std::string to, Message message, const Error& error) const {

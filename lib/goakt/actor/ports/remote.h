@@ -69,6 +69,10 @@ class RemoteRoute {
   // cannot react to back-pressure any more, so limits of queues do not apply.
   virtual Status deliver_held(const Address& to, Envelope* message) { return deliver(to, message); }
 
+  // As deliver_held(), for a tell to a grain that has come from another node or from the grain's
+  // mailbox. The receiving node is told so, because such a tell is older than those of its senders.
+  virtual Status pass_on(const Address& to, Envelope* message) { return deliver_held(to, message); }
+
   // As deliver(), for an ask that may have another receiver. If the node has no actor at `to`, the
   // ask stays open and goes to `on_missing`, on any thread. That node does not pass the ask on to
   // a grain, or activate one. After an error, `ask` is unchanged.
@@ -200,6 +204,11 @@ class GOAKT_INTERNAL_API RemoteAccess {
   // As ReceiveContext::try_tell of the actor `from`. Never blocks, as ask(). A message that a grain
   // refuses also becomes a dead letter.
   Status tell(RefView to, Message message, const Pid& from) const;
+  // The same for a tell that has come from another node. `is_passed_on`: see RemoteRoute::pass_on.
+  void accept_tell(const GrainId& to, Message message, const Pid& from, bool is_passed_on) const;
+  // Returns the id of a local grain whose new messages wait for earlier ones that this node has
+  // sent to its former node. They must be sent to the id instead of the handle.
+  static std::optional<GrainId> held_grain(const Pid& actor);
   // As tell(), for a message that a full queue to another node must not refuse. The sender must
   // limit the number of these.
   void tell_urgently(const Pid& to, Message message, const Pid& from) const;
@@ -210,6 +219,8 @@ class GOAKT_INTERNAL_API RemoteAccess {
   void forward(const Pid& to, Message message, bool was_held) const;
   // The same for a remote actor, which needs no handle.
   void forward(const RemoteActor& to, Message message, bool was_held) const;
+  // As forward(), for a tell whose sender gets the error instead of a dead letter.
+  Status try_forward(const Pid& to, Message message) const;
   // Makes a dead letter of a message that a RemoteRoute got for the address `to`, and lets its ask
   // fail.
   void reject(std::string to, Message message, const Error& error) const;

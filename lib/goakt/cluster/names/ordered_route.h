@@ -22,6 +22,14 @@
 
 namespace goakt::cluster {
 
+// Says what becomes of a message that its receiver, or the queue to its node, refuses.
+enum class IfRefused : std::uint8_t {
+  returned,     // The sender gets the error.
+  dead_letter,  // The sender does not look at errors.
+  // This node has accepted the message earlier, so the limits of queues do not apply to it.
+  was_held,
+};
+
 // Sends messages to whichever actor currently has a given name, and keeps them in order even if
 // that actor moves to another node (docs/internals/moves.md#live-moves). A route alternates between
 // two modes:
@@ -45,19 +53,20 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
  public:
   virtual ~OrderedRoute() = default;
 
-  // Holds up to kMaxHeldMessages. The limit does not apply to a message that this node has accepted
-  // earlier (`was_held`). Error: mailbox_full; `message` is then unchanged.
-  Status send(Message& message, bool was_held) {
+  // Holds up to kMaxHeldMessages. Error: mailbox_full; `message` is then unchanged. With
+  // IfRefused::returned, also the errors of the receiver, which leave no message.
+  Status send(Message& message, IfRefused refusal) {
     MutexLock lock(mutex_);
     if (const Receiver actor = direct_receiver()) {
       note_receiver(actor);
       ++sending_;
       lock.unlock();  // a full mailbox may block
-      forward(actor, std::move(message), was_held);
+      Status sent = forward(actor, std::move(message), refusal);
       --sending_;
-      return {};
+      return sent;
     }
-    if (!was_held && at_limit(Limit::name_messages, waiting_.size() >= kMaxHeldMessages))
+    if (refusal != IfRefused::was_held &&
+        at_limit(Limit::name_messages, waiting_.size() >= kMaxHeldMessages))
       return fail(ErrorCode::mailbox_full);
     waiting_.push_back(std::move(message));
     on_held(1);
@@ -122,13 +131,15 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
   // is the result.
   virtual Receiver cached(const Receiver& likely) const = 0;
   virtual coro::Task<Result<Receiver>> find() const = 0;
-  // Error: actor_not_found if the address is one of this node, which does not have the actor.
+  // The address is that of the top-level actor. Errors if it is one of this node: actor_not_found,
+  // and relocation_in_progress if the top-level actor may have left.
   virtual Result<Receiver> receiver_at(const Address& address) const = 0;
   virtual bool is_starting_here() const = 0;
   // Returns true for an actor of this node that has stopped, and has left no forwarder.
   virtual bool has_stopped(const Receiver& actor) const = 0;
 
-  virtual void forward(const Receiver& actor, Message message, bool was_held) = 0;
+  // Fails only with IfRefused::returned.
+  virtual Status forward(const Receiver& actor, Message message, IfRefused refusal) = 0;
   virtual void reject(Message message, const Error& why) = 0;
   // A flush follows the messages to that receiver, also through its forwarder.
   virtual void send_flush(const Receiver& actor, Duration timeout, Callback<void> done) = 0;
@@ -153,7 +164,7 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
   // Returns the actor to which the messages may go without overtaking earlier ones.
   coro::Task<Result<Receiver>> find_receiver(coro::Strand& strand) {
     for (;;) {
-      auto attempt = is_of_forwarder() ? locate() : look_up(strand);
+      auto attempt = is_of_forwarder() ? locate(strand) : look_up(strand);
       Result<Receiver> actor = co_await attempt;
       // A flush must follow the messages that other threads are sending.
       if (sending_ != 0) {
@@ -180,13 +191,14 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
     }
   }
 
-  coro::Task<Result<Receiver>> locate() {
+  coro::Task<Result<Receiver>> locate(coro::Strand& strand) {
     for (;;) {
       GOAKT_CO_TRY(const Address address, co_await locator_->locate());
       Result<Receiver> actor = receiver_at(address);
-      if (actor || !actor.error().is(ErrorCode::actor_not_found)) co_return std::move(actor);
-      // The actor was on this node, and has just left it.
+      if (actor || !actor.error().is(ErrorCode::relocation_in_progress)) co_return std::move(actor);
+      // The actor was on this node, and is leaving it.
       locator_->forget_confirmation();
+      co_await strand.sleep(kMinLookupInterval);
     }
   }
 
@@ -207,7 +219,8 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
     constexpr int kRounds = 8;
     for (int round = 0; round < kRounds; ++round) {
       std::vector<Message> messages = take_waiting();
-      for (Message& message : messages) forward(actor, std::move(message), true);
+      for (Message& message : messages)
+        static_cast<void>(forward(actor, std::move(message), IfRefused::was_held));
       on_held(-std::ssize(messages));
       if (end_holding(actor)) return;
       // Further messages have arrived, and the receiver may have ended before them.

@@ -4,23 +4,13 @@
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/grain_id.h"
-#include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/cluster/names/io/actor_directory.h"
-#include "goakt/remote/peer_client.h"
-#include "goakt/remote/wire/member_requests.h"
 
-#include <chrono>
 #include <functional>
 #include <utility>
 
 namespace goakt::operations {
-
-namespace {
-
-constexpr std::chrono::seconds kChildLookupTimeout{5};
-
-}  // namespace
 
 Result<Pid> find_here(const LocalNode& node, std::string_view name, NameMatch match) {
   auto pid = find_actor(node.system(), name, match);
@@ -61,19 +51,18 @@ Result<std::optional<std::string>> find_other_node(const LocalNode& node, std::s
 }
 
 Result<Pid> find_on_any_node(const LocalNode& node, std::string_view name) {
+  const std::string_view top = name.substr(0, name.find('/'));
+  if (node.registry() != nullptr && name != top && names::check_user_actor(top)) {
+    // The end of a local path counts only if the cluster has no tree of that name.
+    auto descendant = node.system().actor_of(name);
+    if (descendant || !descendant.error().is(ErrorCode::actor_not_found)) return descendant;
+    return find_here(node, name, NameMatch::whole);
+  }
   auto here = find_here(node, name);
   if (here || !here.error().is(ErrorCode::actor_not_found)) return here;
-  const std::string_view top = name.substr(0, name.find('/'));
   GOAKT_TRY(const auto other, find_other_node(node, top));
-  if (name == top && (other || node.datacenters() != nullptr)) return node.system().actor_of(name);
-  if (!other) return find_here(node, name);  // it may have arrived meanwhile
-  // The names of children are known to their own node only.
-  const HostPort address = parse_host_port(*other).value_or(HostPort());
-  const auto child =
-      node.client()->call(address, wire::FindActor{std::string(name)}, kChildLookupTimeout).get();
-  if (child) return node.client()->pid_of(*child);
-  if (child.error().is(ErrorCode::address_not_found)) return here;
-  return unexpected(child.error().clone());
+  if (other || node.datacenters() != nullptr) return node.system().actor_of(name);
+  return find_here(node, name);  // it may have arrived meanwhile
 }
 
 }  // namespace goakt::operations

@@ -35,7 +35,7 @@ inline bool runs_nowhere(const Error& lookup) {
 }
 
 // Finds an actor to which messages can be sent, on any node if the cluster has an actor registry:
-// NAME, or PARENT/NAME. Errors: those of find_here().
+// NAME, or the path of a descendant. Errors: those of find_here().
 [[nodiscard]] GOAKT_INTERNAL_API Result<Pid> find_on_any_node(const LocalNode& node,
                                                               std::string_view name);
 

@@ -1,6 +1,5 @@
 #include "goakt/node/operations/stored_schedules.h"
 
-#include "goakt/actor/lookup.h"
 #include "goakt/actor/ports/directory.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/timers/scheduled_send.h"
@@ -13,8 +12,6 @@
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/remote/peer_client.h"
-#include "goakt/remote/wire/call.h"
-#include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -32,7 +29,6 @@ namespace {
 constexpr std::chrono::seconds kScheduleCheckInterval{1};
 // Runs that a delay has held up are made up for while their claims are certain to exist.
 constexpr std::chrono::seconds kScheduleCatchUp{30};
-constexpr std::chrono::seconds kScheduledChildTimeout{5};
 
 bool is_one_time(const cluster::ScheduleRule& rule) {
   return rule.every_ms <= 0 && rule.cron.empty();
@@ -62,31 +58,6 @@ std::string name_of_local_zone() {
 Duration duration_in_rule(std::int64_t milliseconds) {
   constexpr std::int64_t kLongest = Duration::max() / std::chrono::milliseconds(2);
   return std::chrono::milliseconds(std::clamp<std::int64_t>(milliseconds, 0, kLongest));
-}
-
-// The registry has only top-level actors, so the node of the first actor in the path is asked.
-coro::Task<Result<Pid>> find_scheduled_child(const Dependencies& deps, std::string path) {
-  coro::Strand& strand = coro::Strand::current();
-  if (path.starts_with('/')) path.erase(0, 1);
-  const std::string top = path.substr(0, path.find('/'));
-  const auto directory = RemoteAccess(deps.system).ports().directory;
-  auto resolved = strand.call<Pid>(
-      [directory, top](Callback<Pid> done) { directory->resolve(top, std::move(done)); });
-  GOAKT_CO_TRY(const Pid ancestor, co_await resolved);
-  if (ancestor.is_local()) co_return find_actor(deps.system, path, NameMatch::exact);
-  GOAKT_CO_TRY(const Address address, Address::parse(ancestor.path()));
-  const wire::FindActor request{path};
-  auto response =
-      deps.client.call(wire::node_of(address), request, kScheduledChildTimeout).on(strand);
-  GOAKT_CO_TRY(const Address child, co_await response);
-  co_return deps.client.pid_of(child);
-}
-
-coro::Task<> send_to_scheduled_child(const Dependencies& deps, std::string path, Message message) {
-  auto search = find_scheduled_child(deps, path);
-  const Result<Pid> child = co_await search;
-  // Sent to the path, the message becomes a dead letter that names its target.
-  send_scheduled(deps.system, child ? Ref(*child) : Ref(path), std::move(message));
 }
 
 Result<Message> message_of_rule(const cluster::ScheduleRule& rule) {
@@ -279,11 +250,7 @@ void StoredSchedules::send(const std::string& reference, const cluster::Schedule
   if (!message)
     return deps_.log.log(LogLevel::warn, "a run of a schedule was skipped", message.error(),
                          {{"schedule", reference}});
-  Ref to = Ref::parse(rule.target);
-  if (to.name() != nullptr && rule.target.find('/') != std::string::npos)
-    strand_.start(send_to_scheduled_child(deps_, rule.target, *std::move(message)));
-  else
-    send_scheduled(deps_.system, std::move(to), *std::move(message));
+  send_scheduled(deps_.system, Ref::parse(rule.target), *std::move(message));
 }
 
 }  // namespace goakt::operations

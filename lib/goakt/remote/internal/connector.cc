@@ -30,6 +30,11 @@ Connector::Connector(const RemoteAccess& runtime, std::shared_ptr<Dialer> dialer
       stream_(Rng::local()() | 1),
       protocol_(protocols_.protocol) {}
 
+bool Connector::is_member() const {
+  const auto& directory = runtime_.ports().directory;
+  return directory && directory->is_member(join_host_port(host_, port_));
+}
+
 void Connector::connect_duplex(Traffic traffic, Done done) {
   const auto self = shared_from_this();
   Done opened = [self, done = std::move(done)](Connected made) mutable {
@@ -51,9 +56,7 @@ void Connector::connect_duplex(Traffic traffic, Done done) {
                 [self, options,
                  opened = std::move(opened)](Result<std::unique_ptr<Transport>> dialed) mutable {
                   if (!dialed) return opened(unexpected(std::move(dialed).error()));
-                  const auto& directory = self->runtime_.ports().directory;
-                  options.is_known_goaktd =
-                      directory && directory->is_member(join_host_port(self->host_, self->port_));
+                  options.is_known_goaktd = self->is_member();
                   DuplexConnection::start(self->runtime_, *std::move(dialed), options,
                                           std::move(opened));
                 });

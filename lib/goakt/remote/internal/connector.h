@@ -32,6 +32,9 @@ class Connector final : public std::enable_shared_from_this<Connector> {
 
   bool is_duplex() const { return protocol_.load(std::memory_order_relaxed) == Protocol::duplex; }
 
+  // Returns true if the peer is a goaktd of this cluster, whichever protocol it speaks.
+  bool is_member() const;
+
   // Call these when the legacy protocol is used, and when a connection of it has failed. The peer
   // may have been replaced by one that speaks duplex, which is tested in the background.
   void on_legacy_use();

@@ -107,7 +107,10 @@ void DuplexConnection::ask(OutgoingAsk ask, TimePoint deadline) {
     return is_answer_due_ && runtime_.clock().now() >= silent_since_ + kDoubtfulSilence;
   };
   if (ask.is_returnable() && (!is_goaktd() || is_silent())) return ask.give_back(runtime_);
-  const duplex::Message message = ask.message();
+  duplex::Message message = ask.message();
+  std::string sender;
+  if (!is_goaktd() && is_long_address(message.sender))
+    message.sender = sender = short_address(message.sender);
   net::Bytes owner = ask.release_payload();
   open({deadline, std::move(ask)}, message, std::move(owner));
 }

@@ -54,31 +54,26 @@ HandlerContext::HandlerContext(ActorSystem& actor_system, ServiceOptions given)
       prefix_(runtime.prefix()),
       host_port_(join_host_port(runtime.options().host, runtime.options().port)) {}
 
-Pid HandlerContext::find(std::string_view address) const {
+HandlerContext::Receiver HandlerContext::find_receiver(std::string_view address,
+                                                       bool is_whole) const {
   if (!address.starts_with(prefix_)) return {};
-  std::string_view name = address.substr(prefix_.size());
-  std::string_view parent;
-  const auto slash = name.rfind('/');
-  const bool is_child = slash != std::string_view::npos;
-  if (is_child) {
-    parent = name.substr(0, slash);
-    name.remove_prefix(slash + 1);
-  }
-  if (is_child && parent.empty()) return {};
+  const std::string_view path = address.substr(prefix_.size());
+  const LocalActors actors = runtime.actors();
   // The root guardian has no entry in the table of names.
-  if (!is_child && name == names::kRootGuardian) return runtime.actors().root_guardian();
-  return runtime.actors().find(parent, name);
-}
-
-HandlerContext::Receiver HandlerContext::find_receiver(std::string_view address) const {
-  if (const Pid pid = find(address)) return {pid};
-  if (!runtime.ports().directory || !address.starts_with(prefix_)) return {};
-  // In the order in which an actor that arrives passes these states.
-  const std::string_view name = address.substr(prefix_.size());
-  if (const Pid moved = runtime.actors().find_moved(name)) return {moved};
-  if (const Pid starting = runtime.actors().find_starting(name)) return {starting, true};
-  const Pid started = find(address);
-  return {started ? started : runtime.actors().find_moved(name)};
+  if (path == names::kRootGuardian) return {actors.root_guardian()};
+  if (const Pid pid = actors.find(path)) return {pid};
+  if (runtime.ports().directory) {
+    // In the order in which an actor that arrives passes these states.
+    if (const Pid moved = actors.find_moved(path)) return {moved};
+    if (const Pid starting = actors.find_starting(path)) return {starting, true};
+    if (const Pid started = actors.find(path)) return {started};
+    if (const Pid moved = actors.find_moved(path)) return {moved};
+    // Members send to the whole paths of descendants without knowing whether these exist.
+    if (is_whole) return {};
+  }
+  const std::size_t slash = path.rfind('/');
+  if (slash == std::string_view::npos || slash == 0) return {};
+  return {actors.find(path.substr(0, slash), path.substr(slash + 1))};
 }
 
 std::optional<GrainId> HandlerContext::forget_grain_at(std::string_view address) const {

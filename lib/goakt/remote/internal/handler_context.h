@@ -58,9 +58,6 @@ class HandlerContext : public std::enable_shared_from_this<HandlerContext> {
   // Returns goakt://SYSTEM@HOST:PORT/NAME.
   std::string address_of(std::string_view name) const { return prefix_ + std::string(name); }
 
-  // Returns the actor of that address in any state, or an empty Pid if it does not exist.
-  Pid find(std::string_view address) const;
-
   // The local actor to which a message from another node should be delivered, as found by looking
   // up the message's address.
   struct Receiver {
@@ -72,7 +69,8 @@ class HandlerContext : public std::enable_shared_from_this<HandlerContext> {
     bool accepts_messages() const { return is_starting || pid.is_running(); }
   };
 
-  Receiver find_receiver(std::string_view address) const;
+  // The path may be the end of a longer one, unless it `is_whole` and this node is in a cluster.
+  Receiver find_receiver(std::string_view address, bool is_whole = false) const;
   // For an address without a receiver: returns the grain that another node expects there, if any.
   // Its next message asks the store, because two outdated caches could pass it back and forth.
   std::optional<GrainId> forget_grain_at(std::string_view address) const;
@@ -121,6 +119,11 @@ Duration time_left(const HandlerContext& node, const Request& request);
 // Reinstates an actor of this node. Returns when it accepts messages again, or after a second if it
 // is blocked. As with a Go node, a message that is sent after the response finds it running.
 void reinstate_blocking(const Pid& pid);
+
+// Returns the address of an actor for a response, in a form that the peer can parse.
+inline std::string address_for_peer(const Pid& actor, bool is_from_goaktd) {
+  return is_from_goaktd ? actor.path() : short_address(actor.path());
+}
 
 // Returns true while other nodes must not start top-level actors here.
 bool is_cordoned(const HandlerContext& node);

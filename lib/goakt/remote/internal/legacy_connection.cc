@@ -1,5 +1,6 @@
 #include "goakt/remote/internal/legacy_connection.h"
 
+#include "goakt/base/address.h"
 #include "goakt/remote/internal/call_at.h"
 #include "goakt/remote/internal/response.h"
 #include "goakt/remote/wire/batch.h"
@@ -18,7 +19,8 @@ Status append_batch_of(wire::Buffer& out, const duplex::Message& ask) {
   GOAKT_TRY(const wire::Metadata metadata, wire::Metadata::parse(ask.metadata));
   wire::BatchWriter writer(out, wire::OpenFrame(out, wire::kAskType, ask.metadata),
                            wire::kLargestMaxFrameSize);
-  GOAKT_CHECK(writer.add(ask.sender, ask.receiver, wire::OutgoingPayload::raw_view(ask.payload)));
+  GOAKT_CHECK(writer.add(short_address(ask.sender), ask.receiver,
+                         wire::OutgoingPayload::raw_view(ask.payload)));
   return writer.finish(metadata.remaining);
 }
 

@@ -22,6 +22,7 @@ constexpr std::string_view kWakeUpName = "goakt::WakeUp";
 constexpr std::string_view kActivatePayload("\0\0\0\x1c\0\0\0\x14goakt::ActivateGrain", 28);
 constexpr std::string_view kWatchPayload("\0\0\0\x23\0\0\0\x1bgoakt::internal::WatchGrain", 35);
 constexpr std::string_view kWatchReplyName = "goakt::internal::WatchGrainReply";
+constexpr std::string_view kFlushName = "goakt::internal::FlushGrain";
 
 Result<Message> runtime_message(wire::Sentinel sentinel) {
   if (std::holds_alternative<wire::PoisonPill>(sentinel)) return Message::make<PoisonPill>();
@@ -46,6 +47,8 @@ Result<wire::OutgoingPayload> encode(const wire::Serializers& serializers, const
     return wire::OutgoingPayload::raw_view(kWatchPayload);
   if (const auto* reply = message.as<goakt::internal::WatchGrainReply>())
     return wire::OutgoingPayload::named_view(kWatchReplyName, reply->activation);
+  if (const auto* flush = message.as<goakt::internal::FlushGrain>())
+    return wire::OutgoingPayload::named_view(kFlushName, flush->node);
   if (message.is<PoisonPill>()) return wire::encode(wire::PoisonPill());
   if (const auto* ended = message.as<Terminated>()) {
     GOAKT_TRY(Address actor, Address::parse(ended->path));
@@ -67,6 +70,8 @@ Result<Message> decode(const wire::Serializers& serializers, std::string_view pa
       return Message::make<goakt::internal::WakeUp>(std::string(named->body));
     if (named->type_name == kWatchReplyName)
       return Message::make<goakt::internal::WatchGrainReply>(std::string(named->body));
+    if (named->type_name == kFlushName)
+      return Message::make<goakt::internal::FlushGrain>(std::string(named->body));
   }
   GOAKT_TRY(wire::Incoming incoming, serializers.decode_other(payload, unknown));
   if (auto* message = std::get_if<Message>(&incoming)) return std::move(*message);

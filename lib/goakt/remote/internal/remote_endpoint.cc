@@ -81,9 +81,15 @@ Status RemoteEndpoint::deliver_held(const Address& to, Envelope* envelope) {
                                          : tell(to, Message(envelope), false);
 }
 
+Status RemoteEndpoint::pass_on(const Address& to, Envelope* envelope) {
+  return RemoteAccess::is_ask(*envelope) ? deliver(to, envelope)
+                                         : tell(to, Message(envelope), false, true);
+}
+
 // -- tells
 
-Status RemoteEndpoint::tell(const Address& to, const Message& message, bool is_limited) {
+Status RemoteEndpoint::tell(const Address& to, const Message& message, bool is_limited,
+                            bool is_passed_on) {
   GOAKT_TRY(const wire::OutgoingPayload payload, encode(*options_.serializers, message));
   const Envelope& envelope = *message.get();
   const Pid sender = runtime_.sender_of(envelope);
@@ -91,9 +97,11 @@ Status RemoteEndpoint::tell(const Address& to, const Message& message, bool is_l
   if (envelope.context != nullptr) headers = wire::headers_of(envelope.context);
   if (const auto* ended = message.as<Terminated>()) {
     if (!ended->moved_to.empty()) headers.push_back({kMovedToHeader, ended->moved_to});
-    if (!connector_->is_legacy()) return send_terminated(to, ended->path, payload, headers);
+    if (!connector_->is_legacy() || is_long_address(ended->path))
+      return send_terminated(to, ended->path, payload, headers);
     is_limited = false;  // its sender cannot try again
   }
+  if (is_passed_on) headers.push_back({kPassedOnHeader, {}});
   return tells_->tell(to, sender, payload, headers, is_limited);
 }
 
@@ -212,6 +220,28 @@ void RemoteEndpoint::send_system(const google::protobuf::MessageLite& request, D
   system_messages_->send(std::string(frame.view()), lifetime, std::move(on_response));
 }
 
+// The kind of the peer may be unknown yet. A GoAkt (Go) that knows only direct parents refuses the
+// whole path, and then gets the short address.
+template <class Request>
+void RemoteEndpoint::send_with_watcher(Request request, const Pid& watcher, Duration lifetime,
+                                       ClientConnection::ResponseHandler on_response) {
+  request.set_watcher_address(watcher.path());
+  if (!is_long_address(request.watcher_address()))
+    return send_system(request, lifetime, std::move(on_response));
+  Request second = request;
+  second.set_watcher_address(short_address(request.watcher_address()));
+  wire::Buffer frame;
+  if (Status written = wire::append_frame(frame, second); !written)
+    return on_response(unexpected(std::move(written).error()));
+  send_system(request, lifetime,
+              [messages = system_messages_, bytes = std::string(frame.view()), lifetime,
+               done = std::move(on_response)](Result<duplex::Message> response) mutable {
+                if (!response || !error_in(*response).is(ErrorCode::invalid_argument))
+                  return done(std::move(response));
+                messages->send(std::move(bytes), lifetime, std::move(done));
+              });
+}
+
 void RemoteEndpoint::watch(const Address& actor, const Pid& watcher,
                            std::function<void(Status)> done) {
   watch_activation(actor, {}, watcher, std::move(done));
@@ -221,9 +251,8 @@ void RemoteEndpoint::watch_activation(const Address& actor, std::string_view act
                                       const Pid& watcher, std::function<void(Status)> done) {
   auto query = request_about<internalpb::RemoteWatchRequest>(actor, host_, port_);
   query.set_activation(std::string(activation));
-  query.set_watcher_address(watcher.path());
-  send_system(
-      query, options_.watch_timeout,
+  send_with_watcher(
+      std::move(query), watcher, options_.watch_timeout,
       [runtime = runtime_, actor, done = std::move(done)](const Result<duplex::Message>& response) {
         Status watched = check_response(response, "internalpb.RemoteWatchResponse");
         if (is_actor_missing(watched)) return done(unexpected(note_missing_actor(runtime, actor)));
@@ -232,9 +261,8 @@ void RemoteEndpoint::watch_activation(const Address& actor, std::string_view act
 }
 
 void RemoteEndpoint::unwatch(const Address& actor, const Pid& watcher) {
-  auto query = request_about<internalpb::RemoteUnWatchRequest>(actor, host_, port_);
-  query.set_watcher_address(watcher.path());
-  send_system(query, kDeathWatchLifetime, [](const Result<duplex::Message>&) {});
+  send_with_watcher(request_about<internalpb::RemoteUnWatchRequest>(actor, host_, port_), watcher,
+                    kDeathWatchLifetime, [](const Result<duplex::Message>&) {});
 }
 
 void RemoteEndpoint::command(const Address& actor, RemoteCommand command, Duration timeout,

@@ -38,6 +38,7 @@ class RemoteEndpoint final : public RemoteRoute {
 
   Status deliver(const Address& to, Envelope* message) override;
   Status deliver_held(const Address& to, Envelope* message) override;
+  Status pass_on(const Address& to, Envelope* message) override;
   Status deliver_or_return(const Address& to, Message& ask, OnMissing on_missing) override;
   void watch(const Address& actor, const Pid& watcher, std::function<void(Status)> done) override;
   void watch_activation(const Address& actor, std::string_view activation, const Pid& watcher,
@@ -77,7 +78,8 @@ class RemoteEndpoint final : public RemoteRoute {
   void close(TimePoint deadline);
 
  private:
-  Status tell(const Address& to, const Message& message, bool is_limited);
+  Status tell(const Address& to, const Message& message, bool is_limited,
+              bool is_passed_on = false);
   // Sends a Terminated when the earlier tells of the actor `ended` to `watcher` have ended.
   Status send_terminated(const Address& watcher, const std::string& ended,
                          const wire::OutgoingPayload& payload,
@@ -85,6 +87,10 @@ class RemoteEndpoint final : public RemoteRoute {
   // Sends a watch or an unwatch.
   void send_system(const google::protobuf::MessageLite& request, Duration lifetime,
                    ClientConnection::ResponseHandler on_response);
+  // The same for a request that names a watcher.
+  template <class Request>
+  void send_with_watcher(Request request, const Pid& watcher, Duration lifetime,
+                         ClientConnection::ResponseHandler on_response);
   // Sends a request whose response has no content. `metadata` may be null.
   void request(const google::protobuf::MessageLite& request, const wire::Metadata* metadata,
                TimePoint deadline, std::string_view response_type,

@@ -5,12 +5,14 @@
 #include "goakt/base/limits.h"
 #include "goakt/remote/internal/response.h"
 #include "goakt/remote/wire/batch.h"
+#include "goakt/remote/wire/sentinel.h"
 
 #include <algorithm>
 #include <chrono>
 #include <internal/remoting.pb.h>
 #include <thread>
 #include <utility>
+#include <variant>
 
 namespace goakt::remote {
 
@@ -48,6 +50,27 @@ wire::Batch messages_of(const TellFrame& frame) {
   if (const auto parsed = wire::parse_frame(frame.bytes.view(), wire::FrameKind::request))
     static_cast<void>(wire::parse_tell(parsed->body, batch));
   return batch;
+}
+
+// Gives the senders the addresses that GoAkt (Go) can parse. The sender of a Terminated is the
+// actor that has ended.
+void shorten_senders(TellFrame& frame) {
+  const wire::Batch batch = messages_of(frame);
+  wire::Buffer bytes;
+  wire::BatchWriter writer(bytes);
+  for (const wire::RemoteMessage& message : batch.messages) {
+    const std::string sender = short_address(message.sender);
+    auto sentinel = wire::parse_sentinel(message.payload);
+    auto* const ended = sentinel ? std::get_if<wire::Terminated>(&*sentinel) : nullptr;
+    if (ended != nullptr)
+      ended->actor = Address::parse(short_address(ended->actor.text())).value_or(ended->actor);
+    const wire::OutgoingPayload payload =
+        ended != nullptr ? wire::encode(*ended) : wire::OutgoingPayload::raw_view(message.payload);
+    // Cannot fail, because the messages have fitted into a frame with longer addresses.
+    static_cast<void>(writer.add(sender, message.receiver, payload, batch.headers_of(message)));
+  }
+  static_cast<void>(writer.finish());
+  frame.bytes = std::move(bytes);
 }
 
 // Also drops the receivers that the peer does not have from the cache of names.
@@ -99,6 +122,7 @@ Status TellSender::tell(const Address& to, const Pid& sender, const wire::Outgoi
     if (sender != last_sender_) {
       last_sender_ = sender;
       last_sender_path_ = sender.path();
+      has_long_senders_ = has_long_senders_ || is_long_address(last_sender_path_);
     }
     GOAKT_CHECK(buffer_.add(last_sender_path_, to.text(), payload, headers, is_limited));
     order_.add_tell(slot);
@@ -114,6 +138,7 @@ void TellSender::tell_accepted(std::string_view body) {
   {
     MutexLock lock(mutex_);
     for (const wire::RemoteMessage& message : batch.messages) {
+      has_long_senders_ = has_long_senders_ || is_long_address(message.sender);
       const auto to = Address::parse(message.receiver);
       const auto payload = wire::OutgoingPayload::raw_view(message.payload);
       if (to &&
@@ -153,8 +178,10 @@ void TellSender::request_flush() {
 void TellSender::flush(ClientConnection& connection) {
   for (;;) {
     FramePtr frame;
+    bool has_long_senders = false;
     {
       MutexLock lock(mutex_);
+      has_long_senders = has_long_senders_;
       is_flushing_ = false;
       // The peer may have been found to speak duplex since the connection was opened.
       const bool is_usable =
@@ -173,6 +200,9 @@ void TellSender::flush(ClientConnection& connection) {
       ++frames_in_flight_;
     }
     if (!connection.is_duplex()) connector_->on_legacy_use();
+    // Only the connection tells which kind of peer gets the frame.
+    if (has_long_senders && !connection.is_goaktd() && !connector_->is_member())
+      shorten_senders(*frame);
     // The connection calls its handlers, so it exists then.
     auto on_response = [self = shared_from_this(), &connection,
                         frame](const Result<duplex::Message>& response) mutable {

@@ -113,6 +113,8 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
   // The path of the most recent sender, because consecutive messages often have the same one.
   Pid last_sender_ GOAKT_GUARDED_BY(mutex_);
   std::string last_sender_path_ GOAKT_GUARDED_BY(mutex_);
+  // A sender has had an address that GoAkt (Go) cannot parse.
+  bool has_long_senders_ GOAKT_GUARDED_BY(mutex_) = false;
   // All frames in flight are on this connection. It is only compared.
   const ClientConnection* connection_ GOAKT_GUARDED_BY(mutex_) = nullptr;
   std::size_t frames_in_flight_ GOAKT_GUARDED_BY(mutex_) = 0;  // of the tell buffer

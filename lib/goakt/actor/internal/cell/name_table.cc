@@ -66,25 +66,17 @@ void NameTable::Shard::place(std::uint32_t key, Cell* cell) {
   ++count;
 }
 
-bool NameTable::insert(Cell& cell, bool& wire_address_taken) {
+bool NameTable::insert(Cell& cell) {
   const std::string_view name = cell.name();
   const std::uint64_t hash = NameTable::hash(name);
   const std::uint32_t key = key_of(hash);
   Shard& shard = shards_[shard_of(hash)];
   SpinLockGuard lock(shard.lock);
   shard.reserve();
-  wire_address_taken = false;
   for (std::size_t i = shard.lower_bound(key); shard.cells[i] != nullptr && shard.keys[i] == key;
        ++i) {
     const Cell& other = *shard.cells[i];
-    if (other.name() != name) continue;
-    if (other.parent == cell.parent) return false;
-    // An address on the wire contains only the parent's name: parents of one name would share it.
-    if (other.parent != nullptr && cell.parent != nullptr && !other.parent->has(kGrain) &&
-        !cell.parent->has(kGrain) && other.parent->name() == cell.parent->name()) {
-      wire_address_taken = true;
-      return false;
-    }
+    if (other.parent == cell.parent && other.name() == name) return false;
   }
   shard.place(key, &cell);
   return true;

@@ -23,8 +23,8 @@ class NameTable {
   static std::uint64_t hash(std::string_view name);
 
   // Adds a cell whose name, parent and spawn_sequence are set. Returns false if the parent already
-  // has a child of that name, or if another actor has the same address on the wire.
-  bool insert(Cell& cell, bool& wire_address_taken);
+  // has a child of that name.
+  bool insert(Cell& cell);
   void erase(Cell& cell);
 
   // The result of looking up an actor by name: its Cell and its generation number, which together
@@ -107,19 +107,23 @@ class NameTable {
   std::unique_ptr<Shard[]> shards_;
 };
 
-// Returns true if `parents` ("", "a", "a/b") are the names of the actors above `cell`. The cell
-// must be in the name table, so that these exist.
-inline bool is_below(const Cell& cell, std::string_view parents) {
+// How much of the path of an actor a text names.
+enum class PathMatch : std::uint8_t { none, end, whole };
+
+// Compares `parents` ("", "a", "a/b") with the names of the actors above `cell`. The cell must be
+// in the name table, so that these exist.
+inline PathMatch match_parents(const Cell& cell, std::string_view parents) {
   const Cell* above = &cell;
   while (!parents.empty()) {
     above = above->parent;
-    if (above == nullptr || !parents.ends_with(above->name())) return false;
+    if (above == nullptr || !parents.ends_with(above->name())) return PathMatch::none;
     parents.remove_suffix(above->name().size());
-    if (!parents.empty() && !parents.ends_with('/')) return false;
+    if (!parents.empty() && !parents.ends_with('/')) return PathMatch::none;
     if (!parents.empty()) parents.remove_suffix(1);
   }
+  if (is_top_level(*above)) return PathMatch::whole;
   // The name of a grain means nothing without its kind.
-  return !above->has(kGrain);
+  return above->has(kGrain) ? PathMatch::none : PathMatch::end;
 }
 
 }  // namespace goakt::internal

@@ -147,14 +147,17 @@ class ActorDirectory::Names {
   }
 
   std::shared_ptr<NamedRoute> route_after_move(const Pid& actor, const Address& address) {
-    const std::string name(address.name());
-    if (const auto route = routes_->route_of(name)) (*route)->follow({.local = actor});
-    return forwarder_route(actor, address);
+    const std::string path(address.qualified_name());
+    if (const auto route = routes_->route_of(path)) (*route)->follow({.local = actor});
+    return forwarder_route(address);
   }
 
-  std::shared_ptr<NamedRoute> forwarder_route(const Pid& actor, const Address& expected) const {
-    return NamedRoute::of_forwarder(resolver_, actor,
-                                    std::make_shared<ActorLocator>(locator_environment_, expected));
+  std::shared_ptr<NamedRoute> forwarder_route(const Address& expected) const {
+    const std::string_view path = expected.qualified_name();
+    return NamedRoute::of_forwarder(
+        resolver_, path,
+        std::make_shared<ActorLocator>(locator_environment_,
+                                       expected.with_path(top_level_path(path))));
   }
 
  private:
@@ -302,18 +305,18 @@ void ActorDirectory::release(std::string_view name) {
 void ActorDirectory::resolve(std::string_view name, std::function<void(Result<Pid>)> done) {
   const auto names = this->names(name);
   if (!names) return done(unexpected(not_joined()));
-  names->find_handle(names->resolver().resolve(std::string(name)), std::move(done));
+  names->find_handle(names->resolver().resolve(ActorName(name)), std::move(done));
 }
 
 void ActorDirectory::discover(std::string_view name, std::function<void(Result<Pid>)> done) {
   const auto names = this->names(name);
   if (!names) return done(unexpected(not_joined()));
-  names->find_handle(names->resolver().discover(std::string(name)), std::move(done));
+  names->find_handle(names->resolver().discover(ActorName(name)), std::move(done));
 }
 
 Pid ActorDirectory::cached(std::string_view name) {
   const auto names = this->names(name);
-  return names ? names->resolver().cached_pid(std::string(name)) : Pid();
+  return names ? names->resolver().cached_pid(ActorName(name)) : Pid();
 }
 
 Result<Pid> ActorDirectory::handle_of(std::string_view name) {
@@ -328,11 +331,11 @@ Status ActorDirectory::tell(std::string_view name, Message& message) {
   if (!shard.names) return unexpected(not_joined());
   GOAKT_TRY(const auto route, shard.names->routes().route_of(std::string(name)));
   lock.unlock();  // a full mailbox may block
-  return route->send(message, false);
+  return route->send(message, IfRefused::dead_letter);
 }
 
 bool ActorDirectory::is_routing(std::string_view name) {
-  const auto names = this->names();
+  const auto names = this->names(name);
   return names && names->routes().is_in_use(std::string(name));
 }
 
@@ -347,7 +350,7 @@ void ActorDirectory::forget_node(std::string_view node) {
 
 void ActorDirectory::forget_name(std::string_view name) {
   if (const auto names = this->names(name))
-    names->resolver().registry().run(&Lookup::forget_name, std::string(name));
+    names->resolver().registry().run(&Lookup::forget_name, std::string(top_level_path(name)));
 }
 
 void ActorDirectory::free_forgotten_addresses() {
@@ -383,14 +386,14 @@ std::shared_ptr<RemoteRoute> ActorDirectory::route_after_move(const Pid& actor,
                                                               const Address& address) {
   const auto names = this->names();
   if (!names) return nullptr;
-  names->cancel_offer(actor.name());
+  names->cancel_offer(address.qualified_name());
   return names->route_after_move(actor, address);
 }
 
-std::shared_ptr<RemoteRoute> ActorDirectory::route_to_source(const Pid& actor,
+std::shared_ptr<RemoteRoute> ActorDirectory::route_to_source(const Pid& /*actor*/,
                                                              const Address& source) {
   const auto names = this->names();
-  return names ? names->forwarder_route(actor, source) : nullptr;
+  return names ? names->forwarder_route(source) : nullptr;
 }
 
 void ActorDirectory::offer_when_stopped(std::string name, Offered done) {

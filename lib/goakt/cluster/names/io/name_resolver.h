@@ -43,14 +43,27 @@ struct Receiver {
   }
 };
 
-// Finds an actor by its name, first on this node and then in the cluster's registry. If the actor's
-// node has left and the actor is being restarted on another node, the search waits for a limited
-// time. Thread-safe.
+// The name by which an actor is sought, such as "site", "site/d0" or "site/d0@east". Plain value.
+struct ActorName {
+  explicit ActorName(std::string_view text);
+
+  // The name of the top-level actor, with the datacenter: "site@east".
+  std::string top;
+  // The whole path of a descendant: "site/d0". It is empty for a top-level actor.
+  std::string path;
+};
+
+// Finds an actor by its name, first on this node and then in the cluster's registry. A descendant
+// is on the node of its top-level actor. If no such actor exists, the path may be the end of that
+// of a local actor. If the actor's node has left and the actor is being restarted on another node,
+// the search waits for a limited time. Thread-safe.
 class NameResolver {
  public:
   // Runs on any strand. The resolver must outlive it.
   using Search = coro::Task<Result<Receiver>>;
   using Found = std::function<void(Result<Receiver>)>;
+  // What must exist on another node for the search of a descendant to succeed.
+  enum class Proof : std::uint8_t { top_level, actor };
 
   // `system` must outlive it. `others` is null if there are no other datacenters.
   NameResolver(ActorSystem& system, std::shared_ptr<remote::Client> client,
@@ -73,31 +86,45 @@ class NameResolver {
   [[nodiscard]] Result<Address> address_of(std::string_view name) const;
   // Error: actor_not_found if the address is one of this node, which does not have the actor.
   [[nodiscard]] Result<Receiver> receiver_at(const Address& address) const;
+  // Returns the actor of that name in the tree of `top`, without asking another node. Errors: those
+  // of LocalActors::find_descendant.
+  [[nodiscard]] Result<Receiver> descendant_of(const Receiver& top, const ActorName& name,
+                                               const Receiver& likely = {}) const;
   [[nodiscard]] Result<Pid> pid_of(const Receiver& actor) const;
 
   // Nothing reports the end of an actor to the nodes that have cached its address, so a cached
   // address is returned only if its node does not deny having the actor.
   // Errors: actor_not_found, relocation_in_progress, cluster_quorum (the store does not respond),
   // and those of the store.
-  Search resolve(std::string name) const;
+  Search resolve(ActorName name, Proof proof = Proof::actor) const;
   // The same, including other datacenters: see Directory::discover.
-  Search discover(std::string name) const;
+  Search discover(ActorName name, Proof proof = Proof::actor) const;
   // Runs a search for a caller that is not a coroutine. Calls `done` once, on any thread, possibly
   // before it returns.
   void start(Search search, Found done) const;
 
   // Returns the actor if it is known without asking the store, else none. `likely` saves work if it
   // is the result.
-  Receiver cached(const std::string& name, const Receiver& likely = {}) const;
+  Receiver cached(const ActorName& name, const Receiver& likely = {}) const;
   // The same, including other datacenters.
-  Receiver cached_anywhere(const std::string& name, const Receiver& likely = {}) const;
+  Receiver cached_anywhere(const ActorName& name, const Receiver& likely = {}) const;
   // Returns the handle of the address that the registry has cached, or an empty one.
-  Pid cached_pid(const std::string& name) const;
+  Pid cached_pid(const ActorName& name) const;
 
   // The number of messages that the routes of forwarders hold, or the other routes.
   std::atomic<std::int64_t>& held(bool by_forwarders) { return held_[by_forwarders ? 1 : 0]; }
 
  private:
+  using TopLevelSearch = Search (NameResolver::*)(std::string name) const;
+
+  Search resolve_top_level(std::string name) const;
+  Search discover_top_level(std::string name) const;
+  Search find_in_tree(TopLevelSearch find_top, ActorName name, Proof proof) const;
+  // Returns false only if the node of the actor denies having it.
+  coro::Task<bool> may_have(Address actor) const;
+  Receiver cached_top_level(const std::string& name, const Receiver& likely) const;
+  // `top` is the cached top-level actor, or none.
+  Receiver cached_in_tree(Receiver top, const ActorName& name, const Receiver& likely) const;
   // Returns the actor for an address that the registry has. Error: relocation_in_progress if it is
   // one of this node, but the actor is still starting or has moved.
   Result<Receiver> actor_at(const Address& address) const;

@@ -30,26 +30,27 @@ Result<std::shared_ptr<NamedRoute>> NamedRoute::create(std::shared_ptr<NameResol
   const RemoteAccess& runtime = resolver->runtime();
   GOAKT_TRY(const Address address, resolver->address_of(name));
   auto route =
-      std::make_shared<NamedRoute>(std::move(resolver), std::string(name), address.text(), nullptr);
-  route->follow({.local = runtime.actors().find({}, name)});
+      std::make_shared<NamedRoute>(std::move(resolver), ActorName(name), address.text(), nullptr);
+  route->follow({.local = runtime.actors().find(name)});
   return route;
 }
 
 std::shared_ptr<NamedRoute> NamedRoute::of_forwarder(std::shared_ptr<NameResolver> resolver,
-                                                     const Pid& actor,
+                                                     std::string_view path,
                                                      std::shared_ptr<ActorLocator> locator) {
-  return std::make_shared<NamedRoute>(std::move(resolver), std::string(actor.name()), actor.path(),
+  std::string address = resolver->runtime().prefix().append(path);
+  return std::make_shared<NamedRoute>(std::move(resolver), ActorName(path), std::move(address),
                                       std::move(locator));
 }
 
 Status NamedRoute::deliver(const Address&, Envelope* envelope) {
   Message message(envelope);
-  return send(message, false);
+  return send(message, IfRefused::returned);
 }
 
 Status NamedRoute::deliver_held(const Address&, Envelope* envelope) {
   Message message(envelope);
-  return send(message, true);
+  return send(message, IfRefused::was_held);
 }
 
 void NamedRoute::reject_waiting(const Error& why) {
@@ -60,22 +61,30 @@ void NamedRoute::reject(Message message, const Error& why) {
   resolver_->runtime().reject(path_, std::move(message), why);
 }
 
-void NamedRoute::forward(const Receiver& actor, Message message, bool was_held) {
+Status NamedRoute::forward(const Receiver& actor, Message message, IfRefused refusal) {
   const RemoteAccess& runtime = resolver_->runtime();
+  const bool is_ask = RemoteAccess::is_ask(*message.get());
+  if (refusal == IfRefused::returned && !is_ask) {
+    if (actor.is_local()) return runtime.try_forward(actor.local, std::move(message));
+    return actor.remote->route->deliver(actor.remote->address, message.release());
+  }
   // The receiver of a forwarder has confirmed that it has the actor.
-  if (!actor.remote || is_of_forwarder() || !RemoteAccess::is_ask(*message.get()))
-    return forward_to(runtime, actor, std::move(message), was_held);
+  if (!actor.remote || is_of_forwarder() || !is_ask) {
+    forward_to(runtime, actor, std::move(message), refusal == IfRefused::was_held);
+    return {};
+  }
   const auto& [address, route] = *actor.remote;
   const auto self = std::static_pointer_cast<NamedRoute>(shared_from_this());
   const Status sent = route->deliver_or_return(
       address, message, [self](const Address&, Message ask) { self->ask_again(std::move(ask)); });
   if (!sent) runtime.reject(address.text(), std::move(message), sent.error());
+  return {};
 }
 
 // Remoting has dropped the cached address. Asks have no order, so this one need not join the queue.
 void NamedRoute::ask_again(Message ask) {
   resolver_->start(
-      find(),
+      search_for(NameResolver::Proof::top_level),
       resolver_->runtime().tasks().posted<Receiver>(
           [resolver = resolver_, path = path_,
            held = std::make_shared<Message>(std::move(ask))](const Result<Receiver>& actor) {
@@ -84,9 +93,14 @@ void NamedRoute::ask_again(Message ask) {
           }));
 }
 
+// Messages for a descendant that does not exist become dead letters on the node of its tree.
 NameResolver::Search NamedRoute::find() const {
+  return search_for(NameResolver::Proof::top_level);
+}
+
+NameResolver::Search NamedRoute::search_for(NameResolver::Proof proof) const {
   const bool is_in_cluster = is_of_forwarder() && !forwards_to_other_cluster();
-  return is_in_cluster ? resolver_->resolve(name_) : resolver_->discover(name_);
+  return is_in_cluster ? resolver_->resolve(name_, proof) : resolver_->discover(name_, proof);
 }
 
 Receiver NamedRoute::cached(const Receiver& likely) const {
@@ -97,11 +111,14 @@ Receiver NamedRoute::cached(const Receiver& likely) const {
 }
 
 Result<Receiver> NamedRoute::receiver_at(const Address& address) const {
-  return resolver_->receiver_at(address);
+  Result<Receiver> top = resolver_->receiver_at(address);
+  if (top) return resolver_->descendant_of(*top, name_);
+  if (top.error().is(ErrorCode::actor_not_found)) return fail(ErrorCode::relocation_in_progress);
+  return top;
 }
 
 bool NamedRoute::is_starting_here() const {
-  return bool(resolver_->runtime().actors().find_starting(name_));
+  return bool(resolver_->runtime().actors().find_starting(name_.top));
 }
 
 bool NamedRoute::has_stopped(const Receiver& actor) const {
@@ -120,7 +137,7 @@ void NamedRoute::send_flush(const Receiver& actor, Duration timeout, Callback<vo
 }
 
 void NamedRoute::watch(const Address&, const Pid& watcher, std::function<void(Status)> done) {
-  resolver_->start(find(),
+  resolver_->start(search_for(NameResolver::Proof::actor),
                    [resolver = resolver_, watcher, done = std::move(done)](Result<Receiver> actor) {
                      if (!actor) return done(unexpected(std::move(actor).error()));
                      if (const auto& remote = actor->remote)

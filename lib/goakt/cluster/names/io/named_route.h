@@ -16,7 +16,7 @@
 
 namespace goakt::cluster {
 
-// Delivers messages in order to whichever actor currently has a given name. The base class
+// Delivers messages in order to whichever actor currently has a given name or path. The base class
 // OrderedRoute keeps the order, and this class connects it to the actor system and to remoting. If
 // an ask finds no actor at a cached address, the ask is sent once more, to the actor's current
 // address.
@@ -26,13 +26,13 @@ class NamedRoute final : public RemoteRoute, public OrderedRoute<Message, Receiv
   [[nodiscard]] static Result<std::shared_ptr<NamedRoute>> create(
       std::shared_ptr<NameResolver> resolver, std::string_view name);
 
-  // Returns the route for the messages of `actor`, which has moved from this node, or has failed to
-  // move here.
+  // Returns the route for the messages of the actor with that path, which has moved from this node,
+  // or has failed to move here. The locator searches for its top-level actor.
   static std::shared_ptr<NamedRoute> of_forwarder(std::shared_ptr<NameResolver> resolver,
-                                                  const Pid& actor,
+                                                  std::string_view path,
                                                   std::shared_ptr<ActorLocator> locator);
 
-  NamedRoute(std::shared_ptr<NameResolver> resolver, std::string name, std::string path,
+  NamedRoute(std::shared_ptr<NameResolver> resolver, ActorName name, std::string path,
              std::shared_ptr<ActorLocator> locator)
       : OrderedRoute(resolver->runtime().clock(), std::move(locator)),
         resolver_(std::move(resolver)),
@@ -54,7 +54,7 @@ class NamedRoute final : public RemoteRoute, public OrderedRoute<Message, Receiv
   Result<Receiver> receiver_at(const Address& address) const override;
   bool is_starting_here() const override;
   bool has_stopped(const Receiver& actor) const override;
-  void forward(const Receiver& actor, Message message, bool was_held) override;
+  Status forward(const Receiver& actor, Message message, IfRefused refusal) override;
   void reject(Message message, const Error& why) override;
   void send_flush(const Receiver& actor, Duration timeout, Callback<void> done) override;
   bool can_forward(const Receiver& former) const override;
@@ -67,10 +67,11 @@ class NamedRoute final : public RemoteRoute, public OrderedRoute<Message, Receiv
 
   void on_held(std::int64_t change) override { resolver_->held(is_of_forwarder()) += change; }
 
+  NameResolver::Search search_for(NameResolver::Proof proof) const;
   void ask_again(Message ask);
 
   const std::shared_ptr<NameResolver> resolver_;
-  const std::string name_;
+  const ActorName name_;
   // The receiver in dead letters.
   const std::string path_;
 };

@@ -11,6 +11,7 @@
 #include "goakt/cluster/members/io/authority.h"
 #include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/names/address_cache.h"
+#include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/placed_grain.h"
@@ -590,6 +591,16 @@ CachedActor GrainPlacer::cached(const GrainId& id) {
 
 void GrainPlacer::forget(const GrainId& id) {
   if (const auto open = protocol()) open->cluster.registry->run(&Lookup::forget_name, id.path());
+}
+
+Pid GrainPlacer::former_handle(const Address& grain) {
+  const auto open = protocol();
+  if (!open || wire::is_go_grain(grain)) return {};
+  const PlacementDependencies& cluster = open->cluster;
+  const auto names = cluster.directory->locator_environment();
+  const bool is_present = cluster.registry->is_member(NodeAddress::of(grain)) ||
+                          (names && names->others && names->others->has_node(grain.host_port()));
+  return is_present ? cluster.client->pid_of(grain).value_or(Pid()) : Pid();
 }
 
 bool GrainPlacer::is_eligible(const GrainId& id) {

@@ -101,9 +101,9 @@ RemoteMetricResponse metric_of(const ActorMetric& metric) {
   return response;
 }
 
-RequestResult<RemoteLookupResponse> location_of(const Pid& pid) {
+RequestResult<RemoteLookupResponse> location_of(const Pid& pid, bool is_from_goaktd) {
   RemoteLookupResponse response;
-  response.set_address(pid.path());
+  response.set_address(address_for_peer(pid, is_from_goaktd));
   return response;
 }
 
@@ -137,15 +137,15 @@ void add_lookup(Handlers& handlers, HandlerContext& node) {
     // The directory knows whether an actor stops in order to run on another node.
     if (found && *found != node.runtime.actors().find_moved(query.name()) &&
         !(has_cluster_name && found->is_stopping()))
-      return send_result(responder, location_of(*found));
+      return send_result(responder, location_of(*found, request.is_from_goaktd));
     const wire::RemoteError missing =
         found ? wire::to_remote(RemoteCode::not_found, errors::address_not_found(found->path()))
               : found.error();
     if (!has_cluster_name || missing.code != RemoteCode::not_found) return responder.fail(missing);
-    directory->resolve(query.name(), [not_found = missing,
+    directory->resolve(query.name(), [not_found = missing, is_from_goaktd = request.is_from_goaktd,
                                       shared = std::make_shared<Responder>(std::move(responder))](
                                          const Result<Pid>& resolved) {
-      if (resolved) return send_result(*shared, location_of(*resolved));
+      if (resolved) return send_result(*shared, location_of(*resolved, is_from_goaktd));
       if (resolved.error().is(ErrorCode::actor_not_found)) return shared->fail(not_found);
       shared->fail(wire::to_remote(RemoteCode::unavailable, resolved.error()));
     });
@@ -171,7 +171,8 @@ void add_queries(Handlers& handlers, HandlerContext& node) {
       handlers, [&node](const auto& q, const Request& r) -> RequestResult<RemoteChildrenResponse> {
         GOAKT_REQUEST_TRY(const Pid pid, named_actor(node, q, r, kRunning));
         RemoteChildrenResponse response;
-        for (const Pid& child : pid.children()) response.add_addresses(child.path());
+        for (const Pid& child : pid.children())
+          response.add_addresses(address_for_peer(child, r.is_from_goaktd));
         return response;
       });
   handle<RemoteParentRequest>(
@@ -182,7 +183,7 @@ void add_queries(Handlers& handlers, HandlerContext& node) {
         if (!parent || pid == node.system.no_sender())
           return reject(RemoteCode::not_found, errors::actor_not_found(pid.path()));
         RemoteParentResponse response;
-        response.set_address(parent.path());
+        response.set_address(address_for_peer(parent, r.is_from_goaktd));
         return response;
       });
   handle<RemoteKindRequest>(
@@ -316,7 +317,7 @@ void add_changes(Handlers& handlers, HandlerContext& node) {
             [pid, limit = time_left(node, r),
              is_from_goaktd = r.is_from_goaktd]() -> RequestResult<RemoteReSpawnResponse> {
               RemoteReSpawnResponse response;
-              response.set_address(pid.path());
+              response.set_address(address_for_peer(pid, is_from_goaktd));
               if (Status started = pid.restart_blocking(limit); !started)
                 return failed_to("restart", response.address(), started.error(), is_from_goaktd);
               return response;

@@ -84,7 +84,7 @@ RequestResult<GetReliableCompanionResponse> find_controller(
   }
   std::string text =
       "reliable delivery companion is unavailable: endpoint=" + query.endpoint_name();
-  const Pid actor = node.find(node.address_of(query.endpoint_name()));
+  const Pid actor = node.runtime.actors().find(query.endpoint_name());
   if (!actor)
     text += " has no local record";
   else if (!actor.is_running())

@@ -1,5 +1,6 @@
 #include "goakt/remote/internal/handlers/incoming_ask.h"
 
+#include "goakt/actor/messages.h"
 #include "goakt/base/address.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
@@ -31,9 +32,9 @@ wire::RemoteError invalid_ask(const Error& why) {
 void IncomingAsk::start(const duplex::Message& ask, const Terms& terms, ConnectionHandles& known) {
   is_from_goaktd_ = terms.is_from_goaktd;
   const auto receiver = find_receiver(ask, known.receivers);
-  const auto grain = receiver || ask.serializer == duplex::Serializer::returnable
-                         ? std::nullopt
-                         : node_.forget_grain_at(ask.receiver);
+  auto grain = receiver || ask.serializer == duplex::Serializer::returnable
+                   ? std::nullopt
+                   : node_.forget_grain_at(ask.receiver);
   if (!receiver && !grain) return on_failure(receiver.error());
   if (!is_from_goaktd_ && !grain && !receiver->accepts_messages())
     return on_failure(remote_send_failure(RemoteCode::internal_error, error_text(ErrorCode::dead)));
@@ -50,6 +51,9 @@ void IncomingAsk::start(const duplex::Message& ask, const Terms& terms, Connecti
       time_after(node_.runtime.clock().now(), std::max(timeout, Duration::zero()));
   is_deadline_ = terms.deadline && *terms.deadline < due;
   limit_ = is_deadline_ ? *terms.deadline : due;
+  if (!grain)
+    grain = message->is<goakt::internal::FlushGrain>() ? GrainId::from_text(ask.receiver)
+                                                       : RemoteAccess::held_grain(receiver->pid);
   receiver_ = grain ? Pid() : receiver->pid;
   if (grain) return node_.runtime.ask(*grain, *std::move(message), *sender, limit_, *this);
   node_.runtime.ask(receiver->pid, *std::move(message), *sender, limit_, *this);
@@ -58,7 +62,7 @@ void IncomingAsk::start(const duplex::Message& ask, const Terms& terms, Connecti
 RequestResult<HandlerContext::Receiver> IncomingAsk::find_receiver(const duplex::Message& ask,
                                                                    HandlesByEntry& known) const {
   if (const Pid kept = known.find(ask.receiver_entry)) return HandlerContext::Receiver{kept};
-  if (const auto found = node_.find_receiver(ask.receiver); found.pid) {
+  if (const auto found = node_.find_receiver(ask.receiver, is_from_goaktd_); found.pid) {
     known.keep(ask.receiver_entry, found.pid);
     return found;
   }
@@ -66,7 +70,8 @@ RequestResult<HandlerContext::Receiver> IncomingAsk::find_receiver(const duplex:
   if (!address) return reject(RemoteCode::invalid_argument, address.error());
   if (auto ours = node_.check_host(address->host(), address->port()); !ours)
     return tl::unexpected<wire::RemoteError>(ours.error());
-  if (const auto found = node_.find_receiver(address->text()); found.pid) return found;
+  if (const auto found = node_.find_receiver(address->text(), is_from_goaktd_); found.pid)
+    return found;
   return reject(RemoteCode::not_found, errors::address_not_found(ask.receiver));
 }
 

@@ -102,6 +102,8 @@ class TellBatchDelivery {
         return drop_undecodable(remote, message.error());
       message = Message::make<wire::UndecodableElement>(message.error().message());
     }
+    const bool is_passed_on = !headers.empty() && headers.back().key == kPassedOnHeader;
+    if (is_passed_on) headers = headers.first(headers.size() - 1);
     ContextRef context = context_;
     if (!headers.empty()) {
       auto own = node_.context_of(headers, is_from_goaktd_);
@@ -112,7 +114,7 @@ class TellBatchDelivery {
     }
     // Consecutive messages often have the same receiver and sender.
     if (remote.receiver != receiver_name_) {
-      receiver_ = node_.find_receiver(remote.receiver);
+      receiver_ = node_.find_receiver(remote.receiver, is_from_goaktd_);
       receiver_name_ = remote.receiver;
       grain_ = receiver_.pid ? std::nullopt : node_.forget_grain_at(remote.receiver);
       if (!receiver_.pid) note_missing(remote.receiver);
@@ -134,8 +136,10 @@ class TellBatchDelivery {
       sender_ = node_.sender(remote.sender);
       sender_name_ = remote.sender;
     }
-    if (grain_) {
-      static_cast<void>(node_.runtime.tell(*grain_, *std::move(message), sender_));
+    const std::optional<GrainId> held =
+        is_passed_on ? std::nullopt : RemoteAccess::held_grain(receiver_.pid);
+    if (grain_ || held) {
+      node_.runtime.accept_tell(held ? *held : *grain_, *std::move(message), sender_, is_passed_on);
       return true;
     }
     if (!receiver_.pid)
@@ -150,9 +154,11 @@ class TellBatchDelivery {
 
   void note_missing(std::string_view receiver) {
     if (!node_.runtime.ports().directory) return;
-    if (const auto address = Address::parse(receiver);
-        address && (grain_ || !address->has_parent()))
-      missing_.emplace_back(address->qualified_name());
+    const auto address = Address::parse(receiver);
+    if (!address) return;
+    const std::string_view top = top_level_path(address->qualified_name());
+    if (top == address->qualified_name() || !node_.runtime.actors().find(top))
+      missing_.emplace_back(top);
   }
 
   // Returns true, because the message is done with.

@@ -104,10 +104,10 @@ RequestResult<PreparedSpawn> prepare(const HandlerContext& node, const Q& query)
 }
 
 template <class Response>
-RequestResult<Response> address_response(const Result<Pid>& spawned) {
+RequestResult<Response> address_response(const Result<Pid>& spawned, bool is_from_goaktd = true) {
   if (!spawned) return spawn_failure(spawned.error());
   Response response;
-  response.set_address(spawned->path());
+  response.set_address(address_for_peer(*spawned, is_from_goaktd));
   return response;
 }
 
@@ -153,10 +153,11 @@ RequestResult<RemoteSpawnResponse> spawn(const HandlerContext& node,
 }
 
 RequestResult<RemoteSpawnChildResponse> spawn_child(const HandlerContext& node, const Pid& parent,
-                                                    const RemoteSpawnChildRequest& query) {
+                                                    const RemoteSpawnChildRequest& query,
+                                                    bool is_from_goaktd) {
   GOAKT_REQUEST_TRY(PreparedSpawn prepared, prepare(node, query));
   return address_response<RemoteSpawnChildResponse>(
-      spawn_child_from_outside(parent, query.actor_name(), std::move(prepared)));
+      spawn_child_from_outside(parent, query.actor_name(), std::move(prepared)), is_from_goaktd);
 }
 
 // Prepares an actor of a node that has left. Returns why this node cannot run it.
@@ -347,7 +348,9 @@ void add_spawn_requests(Handlers& handlers, HandlerContext& node) {
         if (!q.extension().any_kind() && !names::is_same_type(parent.kind(), q.actor_type()))
           return reject(RemoteCode::failed_precondition, Error(ErrorCode::invalid_kinds));
         return BlockingWork<RemoteSpawnChildResponse>(
-            [&node, parent, q] { return spawn_child(node, parent, q); });
+            [&node, parent, q, is_from_goaktd = r.is_from_goaktd] {
+              return spawn_child(node, parent, q, is_from_goaktd);
+            });
       });
 }
 

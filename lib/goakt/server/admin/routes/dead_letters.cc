@@ -157,7 +157,7 @@ std::size_t count_sendable(const operations::LocalNode& node, const std::vector<
   for (const DeadLetter& letter : all_letters(node)) {
     if (!check_replayable(letter) || !wanted.contains(id_of(letter))) continue;
     if (GrainId::from_path(exact_name(letter.receiver)) ||
-        find_actor(node.system(), letter.receiver, NameMatch::exact, ActorScope::user))
+        current_receiver_of(node.system(), letter))
       ++count;
   }
   return count;
@@ -199,7 +199,8 @@ class ReplayKeys {
   std::map<std::weak_ptr<const Message>, Uuid, std::owner_less<>> keys_ GOAKT_GUARDED_BY(mutex_);
 };
 
-// A replay finds a grain by its id. In a datacenter with another store, that id is another grain.
+// A replay finds its receiver by the id or the path, which in another datacenter may be that of
+// another actor.
 bool may_be_for_other_datacenter(const DeadLetter& letter, const operations::LocalNode& node) {
   const auto address = Address::parse(letter.receiver);
   if (node.datacenters() == nullptr || !address) return false;
@@ -217,6 +218,10 @@ tl::expected<void, ProblemDetails> replay_letter(const DeadLetter& letter,
     return problem(Problem::invalid_argument,
                    "the message was for a grain on a node that is not known as a member",
                    "send it again, and name the datacenter: goaktctl send KIND@DATACENTER/NAME");
+  if (!grain && may_be_for_other_datacenter(letter, node))
+    return problem(Problem::invalid_argument,
+                   "the message was for an actor on a node that is not known as a member",
+                   "send it again, and name the datacenter: goaktctl send NAME@DATACENTER");
   if (!grain || !may_be_durable(*grain, node))
     return tell_again(node.system(), letter).map_error(&ProblemDetails::from_error);
   auto copy = letter.message->copy();

@@ -5,7 +5,9 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/formats/counted.h"
 #include "goakt/base/formats/plain_text.h"
+#include "goakt/base/names.h"
 #include "goakt/base/text.h"
+#include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/lookup.h"
 #include "goakt/server/admin/admin_metrics.h"
@@ -173,11 +175,15 @@ class OperatorCall {
 // The actor may have moved away since the request was routed to this node.
 Result<Pid> find_receiver(const Request& request, const operations::LocalNode& node) {
   const std::string_view name = request.param("name");
-  auto here = find_here(node, name);
+  auto here = find_here(node, name, NameMatch::whole);
   if (here) return here;
   const Pid moved = LocalActors(node.system()).find_moved(name);
-  if (!moved || !find_on_any_node(node, name)) return find_named_actor(request, node);
-  return moved;
+  // A descendant may be about to start, if its tree has just arrived.
+  if (!moved && (node.registry() == nullptr || top_level_path(name) == name))
+    return find_named_actor(request, node);
+  auto found = find_on_any_node(node, name);
+  if (!found) return find_named_actor(request, node);
+  return moved ? moved : *found;
 }
 
 // Each request to another node takes at most `timeout`.
@@ -385,7 +391,13 @@ class Batch {
       return Receiver{to, await_kind_of(to, node_)};
     }
     GOAKT_TRY(const Pid pid, find_on_any_node(node_, name));
-    const Receiver receiver{pid, await_kind_of(pid, node_)};
+    Receiver receiver{pid, await_kind_of(pid, node_)};
+    // Through the route of the name, the lines keep their order if the actor moves between them.
+    if (node_.registry() != nullptr && !names::is_reserved(name)) {
+      cluster::ActorDirectory& directory = node_.registry()->directory;
+      if (!pid.is_local() || directory.is_routing(name))
+        receiver.to = directory.handle_of(name).value_or(pid);
+    }
     if (!pid.is_local()) remote_.emplace(name, receiver);
     return receiver;
   }

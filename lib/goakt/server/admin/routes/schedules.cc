@@ -1,4 +1,4 @@
-#include "goakt/base/address.h"
+#include "goakt/actor/lookup.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/formats/cron.h"
 #include "goakt/base/names.h"
@@ -134,15 +134,10 @@ Ref lasting_address(const Pid& actor, const std::string& text, const operations:
   if (node.registry() == nullptr) return actor;
   if (!actor.is_local()) return text;
   // On its own node, a child is also found by a path that omits its top-level actor.
-  std::string path;
-  for (Pid each = actor; each; each = each.parent()) {
-    const auto address = Address::parse(each.path());
-    if (!address || names::is_reserved(address->qualified_name())) break;
-    path.insert(0, address->name());
-    if (address->parent_name().empty()) return path;
-    path.insert(0, 1, '/');
-  }
-  return actor;
+  const std::string address = actor.path();
+  const std::string_view path = exact_name(address);
+  if (path.empty() || names::is_reserved(path)) return actor;
+  return std::string(path);
 }
 
 // Returns the handle of an actor, or a grain, which need not be active.
