@@ -160,6 +160,15 @@ goakt_planted_fault(removal-not-merged cluster/records/row.cc
 goakt_planted_fault(datacenters-share-records node/internal/record_journals.cc
   "settings.get(config::kDatacenterName)" "std::string()" --records-of-datacenters)
 
+# The order of tells to a grain that moves.
+set(order actor/grains/grain_order.cc)
+goakt_planted_fault(former-node-not-flushed ${order} "!former" "true" --tells-to-moving-grains)
+goakt_planted_fault(passed-on-tells-held ${order}
+  "source == GrainSource::passed_on" "false" --tells-to-moving-grains)
+goakt_planted_fault(gateway-holds-no-tells actor/ports/remote.cc
+  "is_passed_on ? internal::GrainSource::passed_on : internal::GrainSource::other_node"
+  "internal::GrainSource::passed_on" --tells-through-standby)
+
 # Datacenters and splits.
 goakt_planted_fault(silent-datacenter-forgotten cluster/lease/lease_policy.cc
   "stored_.rows.size() < kMaxKeptRows" "false" --return-with-empty-control-plane)

@@ -7,6 +7,7 @@
 #include "goakt/server/daemon/daemon.h"
 #include "goakt/server/daemon/exit_codes.h"
 #include "tests/simulation/goaktd/actors.h"
+#include "tests/simulation/goaktd/numbered.h"
 #include "tests/simulation/goaktd/os/network.h"
 #include "tests/simulation/goaktd/tree.h"
 #include "tests/simulation/goaktd/work.h"
@@ -60,6 +61,7 @@ void register_all_kinds(goakt::Plugin& plugin) {
   actors::register_kinds(plugin);
   tree::register_kind(plugin);
   work::register_kind(plugin);
+  numbered::register_kinds(plugin);
 }
 
 int run_goaktd(std::vector<std::string> words) {

@@ -26,6 +26,7 @@ std::vector<Scenario> datacenter_scenarios();
 std::vector<Scenario> actor_scenarios();
 std::vector<Scenario> random_faults();
 std::vector<Scenario> drain_scenarios();
+std::vector<Scenario> order_scenarios();
 std::vector<Scenario> work_scenarios();
 std::vector<Scenario> zone_scenarios();
 std::vector<Scenario> record_scenarios();

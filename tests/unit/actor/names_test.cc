@@ -46,14 +46,14 @@ TEST_CASE("spaces around a name are refused, not trimmed") {
   CHECK(!stage.system->spawn<Scripted>("a ", {}, Script{}));
 }
 
-TEST_CASE("a path holds the direct parent's name only") {
+TEST_CASE("a path holds the names of all ancestors") {
   Stage stage;
   const Pid top = stage.spawn("top");
   const Pid middle = stage.child(top, "middle");
   const Pid leaf = stage.child(middle, "leaf");
   CHECK(top.path() == "goakt://test@127.0.0.1:0/top");
   CHECK(middle.path() == "goakt://test@127.0.0.1:0/top/middle");
-  CHECK(leaf.path() == "goakt://test@127.0.0.1:0/middle/leaf");
+  CHECK(leaf.path() == "goakt://test@127.0.0.1:0/top/middle/leaf");
 }
 
 TEST_CASE("an incarnation is drawn per spawn and survives restarts") {

@@ -72,20 +72,17 @@ TEST_CASE("actors are stopped and restarted by their exact name only") {
   CHECK(!child.is_running());
 }
 
-TEST_CASE("a spawn whose wire address is taken is refused") {
-  ErrorCode code{};
+TEST_CASE("actors whose paths end alike are different, and a whole path wins over an end") {
   Stage stage;
-  const Pid a = stage.spawn("a");
-  const Pid b = stage.spawn("b");
-  const Pid a_same = stage.child(a, "same");
-  const Pid b_same = stage.child(b, "same");
-  static_cast<void>(stage.child(a_same, "leaf"));
-  CHECK(b_same.tell(Do{[&](ReceiveContext& ctx) {
-    code = ctx.spawn<Scripted>("leaf", {}, Script{}).error().code();
-  }}));
-  stage.system.run();
-  CHECK(code == ErrorCode::actor_already_exists);
-  CHECK(b_same.children().empty());
+  const auto find = [&](std::string_view name) { return stage.system->actor_of(name); };
+  const Pid first = stage.child(stage.child(stage.spawn("a"), "same"), "leaf");
+  CHECK(*find("same/leaf") == first);
+  const Pid second = stage.child(stage.child(stage.spawn("b"), "same"), "leaf");
+  CHECK(*find("a/same/leaf") == first);
+  CHECK(*find("b/same/leaf") == second);
+  CHECK(find("same/leaf").error().code() == ErrorCode::ambiguous_name);
+  const Pid whole = stage.child(stage.spawn("same"), "leaf");
+  CHECK(*find("same/leaf") == whole);
 }
 
 TEST_CASE("parent, children, child and siblings are found") {

@@ -20,15 +20,36 @@ std::string validation(const Address::Parts& parts, Uuid incarnation = kLife) {
   return status ? "ok" : status.error().message();
 }
 
-TEST_CASE("an address is written with its direct parent only") {
+TEST_CASE("an address is written with all its ancestors") {
   const Address top({.system = "orders", .host = "127.0.0.1", .port = 0, .name = "a"});
   CHECK(top.text() == "goakt://orders@127.0.0.1:0/a");
   CHECK_FALSE(top.has_parent());
   const auto child = top.child("b");
   CHECK(child.text() == "goakt://orders@127.0.0.1:0/a/b");
   const auto grandchild = child.child("c");
-  CHECK(grandchild.text() == "goakt://orders@127.0.0.1:0/b/c");
+  CHECK(grandchild.text() == "goakt://orders@127.0.0.1:0/a/b/c");
   CHECK(grandchild.parent_name() == "b");
+  CHECK(grandchild.with_path("x").text() == "goakt://orders@127.0.0.1:0/x");
+  CHECK(top.with_path("a/b/c") == grandchild);
+  CHECK(top.with_path("a/b/c").name() == "c");
+}
+
+TEST_CASE("the top level of a path is an actor or a grain") {
+  CHECK(top_level_path("a") == "a");
+  CHECK(top_level_path("a/b/c") == "a");
+  CHECK(top_level_path("GoAktGrain.cart/7") == "GoAktGrain.cart/7");
+  CHECK(top_level_path("GoAktGrain.cart/7/b") == "GoAktGrain.cart/7");
+}
+
+TEST_CASE("a short address has only the direct parent") {
+  for (const char* text :
+       {"", "goakt://s@h:1/a", "goakt://s@h:1/a/b", "goakt://s@h:1/GoAktGrain.cart/7/b"}) {
+    CHECK_FALSE(is_long_address(text));
+    CHECK(short_address(text) == text);
+  }
+  CHECK(is_long_address("goakt://s@h:1/a/b/c"));
+  CHECK(short_address("goakt://s@h:1/a/b/c/d") == "goakt://s@h:1/c/d");
+  CHECK(short_address("goakt://s@h:1/GoAktGrain.cart/7/b/c") == "goakt://s@h:1/b/c");
 }
 
 TEST_CASE("an address on another node keeps the system and the names") {
@@ -77,8 +98,9 @@ TEST_CASE("an IPv6 address is in brackets, and all its spellings are equal") {
   CHECK(address->host() == "fd00::");
   CHECK(address->host_port() == "[fd00::]:80");
   CHECK(address->qualified_name() == "a/b");
-  CHECK(*address == Address({.system = "sys", .host = "fd00::", .port = 80, .name = "b"}));
-  CHECK(address->child("c").text() == "goakt://sys@[fd00::]:80/b/c");
+  CHECK(*address ==
+        Address({.system = "sys", .host = "fd00::", .port = 80, .parent = "a", .name = "b"}));
+  CHECK(address->child("c").text() == "goakt://sys@[fd00::]:80/a/b/c");
   CHECK(address->on_node("[::01]:2")->text() == "goakt://sys@[::1]:2/a/b");
 }
 
@@ -154,13 +176,14 @@ TEST_CASE("a default-constructed address is NoSender, valid and without text") {
   CHECK_FALSE(Address({.system = "s", .host = "h", .port = 1, .name = "a"}).is_no_sender());
 }
 
-TEST_CASE("equality of addresses ignores parent and incarnation") {
+TEST_CASE("equality of addresses compares the whole path, and ignores the incarnation") {
   const Address::Parts parts{.system = "s", .host = "h", .port = 1, .name = "a"};
   auto with_parent = parts;
   with_parent.parent = "p";
   const Address address(parts, kLife);
-  CHECK(address == Address(with_parent));
-  CHECK(std::hash<Address>()(address) == std::hash<Address>()(Address(with_parent)));
+  CHECK_FALSE(address == Address(with_parent));
+  CHECK(address == Address(parts));
+  CHECK(std::hash<Address>()(address) == std::hash<Address>()(Address(parts)));
   auto other = parts;
   other.name = "b";
   CHECK_FALSE(address == Address(other));
@@ -193,7 +216,7 @@ TEST_CASE("equality of PIDs compares the text and ignores case") {
   CHECK(lower.same_text(upper));
   CHECK_FALSE(lower == upper);
   CHECK_FALSE(lower.same_text(no_parent));
-  CHECK(lower == no_parent);
+  CHECK_FALSE(lower == no_parent);
 }
 
 TEST_CASE("addresses can be kept in hashed sets") {

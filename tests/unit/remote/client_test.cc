@@ -362,6 +362,25 @@ TEST_CASE("an actor is reached by an address with all its ancestors, but not wit
   CHECK_FALSE(ask("middle/leaf"));
 }
 
+TEST_CASE("a peer that may be GoAkt (Go) gets only the direct parent of a sender") {
+  Journal senders;
+  Fixture f({.protocols = {Protocol::legacy}});
+  REQUIRE(f.b.system->spawn_function("who", [&](ReceiveContext& ctx) -> Status {
+    if (ctx.message<StringValue>() != nullptr) senders.write(ctx.sender().path());
+    return {};
+  }));
+  const Pid top = *f.a.system->spawn<Ancestor>("a");
+  REQUIRE(top.ask<StringValue>(words("b"), kTimeout));
+  REQUIRE(top.child("b")->ask<StringValue>(words("c"), kTimeout));
+  const Pid leaf = *top.child("b")->child("c");
+  const RemoteAccess runtime(*f.a.system);
+  REQUIRE(runtime.tell(f.a.pid(9002, "who"), Message::of(words("tell")), leaf));
+  runtime.ask_async(f.a.pid(9002, "who"), Message::of(words("ask")), leaf, kTimeout,
+                    [](const Result<Message>&) {});
+  REQUIRE(eventually([&] { return senders.count() == 2; }));
+  CHECK(senders.read() == "goakt://sys@127.0.0.1:9001/b/c goakt://sys@127.0.0.1:9001/b/c");
+}
+
 TEST_CASE("the handle for an address of this node is the local one") {
   const Fixture f;
   CHECK(f.a.pid(9001, "scribe") == f.a.scribe);
