@@ -146,17 +146,35 @@ void measure_lookups(Run& run, const std::string& store) {
   run.report("first", first, "op/s");
 }
 
-void measure_tells(Run& run, const std::string& store) {
+// Spawns the sink as its child.
+class SinkParent final : public Actor {
+ public:
+  explicit SinkParent(Counter counter) : counter_(counter) {}
+
+  void adopt(const Empty&, ReceiveContext& ctx) { must(ctx.spawn<Sink>("sink", {}, counter_)); }
+
+  static constexpr auto handles = handlers(&SinkParent::adopt);
+
+ private:
+  Counter counter_;
+};
+
+// `path` is "sink" or "site/sink".
+void measure_tells(Run& run, const std::string& store, std::string_view path = "sink") {
   Cluster cluster(store);
   std::uint64_t expected = 0;
   Finish finish;
   must(cluster[0].spawn<Sink>("sink", {}, Counter(&expected, &finish)));
+  if (path != "sink") {
+    must(cluster[0].spawn<SinkParent>("site", {}, Counter(&expected, &finish)));
+    must(cluster[0].ask("site", Empty(), std::chrono::seconds(30)));
+  }
   run.report_rate("", "msg/s", kTells, [&](std::uint64_t count) {
     expected = count;
     finish.expect(1);
     for (std::uint64_t i = 0; i < count; ++i) {
       for (;;) {
-        const Status told = cluster[1].tell("sink", [](Empty&) {});
+        const Status told = cluster[1].tell(path, [](Empty&) {});
         if (told) break;
         if (!told.error().is(ErrorCode::remote_send_backpressure)) give_up(told.error());
         std::this_thread::sleep_for(std::chrono::microseconds(50));
@@ -221,7 +239,11 @@ GOAKT_BENCHMARK("cluster-tell", "one thread tells an actor of another node by it
   measure_tells(run, "map");
 }
 
-GOAKT_BENCHMARK("cluster-tell-etcd", "the same with the names in etcd") {
+GOAKT_BENCHMARK("cluster-tell-child", "the same for a child, by its path") {
+  measure_tells(run, "map", "site/sink");
+}
+
+GOAKT_BENCHMARK("cluster-tell-etcd", "cluster-tell with the names in etcd") {
   measure_tells(run, "etcd");
 }
 

@@ -146,8 +146,8 @@ class GOAKT_API Pid {
 
   // Returns the actor's own name, without that of its parent. Empty for an empty handle.
   std::string name() const;
-  // Returns the address `goakt://SYSTEM@HOST:PORT/[PARENT/]NAME`. It contains the direct parent
-  // only, and none for top-level actors.
+  // Returns the address `goakt://SYSTEM@HOST:PORT/[PARENT/]NAME`. PARENT has all ancestors, from
+  // the top-level actor down.
   std::string path() const;
   // Returns the registered kind, or the name of the C++ class. Empty once the actor has stopped.
   std::string kind() const;

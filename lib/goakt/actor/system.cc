@@ -90,6 +90,7 @@ Status ActorSystem::tell_message(RefView to, Message message) const {
   // Only a thread outside the runtime may wait for the lookup, to learn that the name is unknown.
   if (!to.is_name() || internal::this_thread.running != nullptr)
     return internal::deliver(*system_, to, message.release());
+  if (system_->hooks.names) return system_->hooks.names->tell(to.name(), std::move(message));
   GOAKT_TRY(const Pid actor, find_by_name(*system_, to.name(), internal::NameUse::tell));
   return internal::deliver(actor, message.release());
 }

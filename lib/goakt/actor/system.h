@@ -162,12 +162,12 @@ class GOAKT_API ActorSystem {
     return internal::count_kind(*this, A::kind, selection);
   }
 
-  // Returns the running or suspended user actor of that name: NAME at the top level, PARENT/NAME
-  // below another actor. A child is also found by NAME alone if no other actor has that name.
+  // Returns the running or suspended user actor of that name: NAME at the top level, or a path
+  // such as TOP/PARENT/NAME. The end of a path is enough if no other local actor has it.
   // Errors: actor_not_found, ambiguous_name.
   //
-  // In a cluster that has an actor registry, finds top-level actors on all nodes, and children on
-  // this one by PARENT/NAME. The call may then block while the name is being resolved: in handlers,
+  // In a cluster that has an actor registry, finds actors on all nodes by their whole paths.
+  // The call may then block while the name is being resolved: in handlers,
   // use ctx.tell and ctx.ask with the name instead. If no actor of this cluster has the name, the
   // other datacenters are searched; NAME@DATACENTER searches only that one. Further errors: those
   // of the actor registry.

@@ -297,6 +297,8 @@ class NameHooks : public Feature {
   virtual void find_async(std::string_view name, std::function<void(Result<Pid>)> done) = 0;
   // Sends a message whose origin is set. Never blocks. After an error, `message` is unchanged.
   virtual Status deliver(std::string_view name, Message& message) = 0;
+  // Sends a tell of a thread that may wait for a lookup. Errors: those of find() and Pid::tell.
+  virtual Status tell(std::string_view name, Message message) = 0;
 
   // The life of a cell with has_cluster_name(). It starts only if its claim succeeds.
   virtual void claim(Cell& cell, CompletionPtr claimed) = 0;

@@ -97,6 +97,17 @@ Status ClusterNames::deliver(std::string_view name, Message& message) {
   return {};
 }
 
+Status ClusterNames::tell(std::string_view name, Message message) {
+  Result<Pid> actor = find_here(name);
+  if (needs_directory(name, actor)) {
+    if (auto sent = directory_.tell_as_before(route_name(name, actor), message))
+      return *std::move(sent);
+    actor = find(name, NameUse::tell);
+  }
+  if (!actor) return unexpected(std::move(actor).error());
+  return internal::deliver(*actor, message.release());
+}
+
 void ClusterNames::claim(Cell& cell, CompletionPtr claimed) {
   directory_.claim(pid_of(cell), [claimed = std::move(claimed)](Status done) {
     claimed->finish(std::move(done));

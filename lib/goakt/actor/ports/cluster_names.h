@@ -25,6 +25,7 @@ class ClusterNames final : public NameHooks {
   Result<Pid> find(std::string_view name, NameUse use) override;
   void find_async(std::string_view name, std::function<void(Result<Pid>)> done) override;
   Status deliver(std::string_view name, Message& message) override;
+  Status tell(std::string_view name, Message message) override;
   void claim(Cell& cell, CompletionPtr claimed) override;
   void on_started(Cell& cell, bool has_moved_here) override;
   void release(Cell& cell) override;

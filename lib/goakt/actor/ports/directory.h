@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -77,6 +78,12 @@ class Directory {
   // unchanged. Errors: as above, and mailbox_full.
   [[nodiscard]] virtual Status tell(std::string_view /*name*/, Message& /*message*/) {
     return fail(ErrorCode::actor_not_found);
+  }
+
+  // Sends a tell if it can go at once to the actor that has got the last one for the name.
+  // Otherwise it returns nothing, and `message` is unchanged. Errors: those of Pid::tell.
+  virtual std::optional<Status> tell_as_before(std::string_view /*name*/, Message& /*message*/) {
+    return std::nullopt;
   }
 
   // Returns true if messages that this node has sent to the name may still wait or travel.

@@ -17,6 +17,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -58,12 +59,9 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
   Status send(Message& message, IfRefused refusal) {
     MutexLock lock(mutex_);
     if (const Receiver actor = direct_receiver()) {
-      note_receiver(actor);
-      ++sending_;
-      lock.unlock();  // a full mailbox may block
-      Status sent = forward(actor, std::move(message), refusal);
-      --sending_;
-      return sent;
+      begin_sending(actor);
+      lock.unlock();
+      return finish_sending(actor, std::move(message), refusal);
     }
     if (refusal != IfRefused::was_held &&
         at_limit(Limit::name_messages, waiting_.size() >= kMaxHeldMessages))
@@ -75,6 +73,16 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
     lock.unlock();
     search();
     return {};
+  }
+
+  // See Directory::tell_as_before.
+  std::optional<Status> send_as_before(Message& message) {
+    MutexLock lock(mutex_);
+    const Receiver actor = direct_receiver();
+    if (!actor || actor != last_receiver_) return std::nullopt;
+    begin_sending(actor);
+    lock.unlock();
+    return finish_sending(actor, std::move(message), IfRefused::returned);
   }
 
   // Calls `done` when the earlier messages have arrived.
@@ -152,6 +160,18 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
 
   // The number of messages that the route holds has changed.
   virtual void on_held(std::int64_t /*change*/) {}
+
+  void begin_sending(const Receiver& actor) GOAKT_REQUIRES(mutex_) {
+    note_receiver(actor);
+    ++sending_;
+  }
+
+  // Call it without the lock, because a full mailbox may block.
+  Status finish_sending(const Receiver& actor, Message message, IfRefused refusal) {
+    Status sent = forward(actor, std::move(message), refusal);
+    --sending_;
+    return sent;
+  }
 
   // Each search has a strand of its own, which runs on the threads that bring its inputs.
   void search() {

@@ -334,6 +334,16 @@ Status ActorDirectory::tell(std::string_view name, Message& message) {
   return route->send(message, IfRefused::dead_letter);
 }
 
+std::optional<Status> ActorDirectory::tell_as_before(std::string_view name, Message& message) {
+  const Shard& shard = shard_of(name);
+  MutexLock lock(shard.mutex);
+  if (!shard.names) return std::nullopt;
+  const auto route = shard.names->routes().route_of(std::string(name));
+  lock.unlock();  // a full mailbox may block
+  if (!route) return std::nullopt;
+  return (*route)->send_as_before(message);
+}
+
 bool ActorDirectory::is_routing(std::string_view name) {
   const auto names = this->names(name);
   return names && names->routes().is_in_use(std::string(name));

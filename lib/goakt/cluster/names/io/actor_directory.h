@@ -69,6 +69,7 @@ class GOAKT_INTERNAL_API ActorDirectory final : public Directory {
   Pid cached(std::string_view name) override;
   [[nodiscard]] Result<Pid> handle_of(std::string_view name) override;
   [[nodiscard]] Status tell(std::string_view name, Message& message) override;
+  std::optional<Status> tell_as_before(std::string_view name, Message& message) override;
   bool is_routing(std::string_view name) override;
   bool is_member(std::string_view node) override;
   void forget_node(std::string_view node) override;

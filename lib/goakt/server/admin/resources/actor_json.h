@@ -25,8 +25,8 @@ class Rates;
 std::string_view state_of(const Pid& pid, bool is_node_paused);
 // The name of the parent; empty if the parent is a system actor.
 std::string parent_name(const Pid& pid);
-// The names from the top-level actor down to this one, as in "shop/orders/payment". Unlike the
-// address, which names only the parent, it identifies an actor in the whole cluster.
+// The names from the top-level actor down to this one, as in "shop/orders/payment". It identifies
+// an actor in the whole cluster.
 std::string full_path(const Pid& pid);
 
 // The document ActorSummary, for lists: data that is cheap to read.
