@@ -14,9 +14,9 @@ from support import build
 from support.admin import request
 from support.cluster import Cluster, members, rows, wait_for_partitions
 from support.findings import findings
+from support.postgres import Postgres
 from support.waiting import eventually
 
-ROW = "goaktd.placement/goakt"
 DOCUMENT = """\
 revision: 0
 policies:
@@ -63,7 +63,7 @@ def condition(node):
 
 def copy_in(database):
     with contextlib.closing(sqlite3.connect(database)) as connection:
-        return b"".join(state for state, in connection.execute("SELECT state FROM actors WHERE id = ? AND type <> ''", [ROW]))
+        return b"".join(value for value, in connection.execute("SELECT value FROM records WHERE value IS NOT NULL ORDER BY kind, key"))
 
 
 @pytest.mark.slow
@@ -75,13 +75,12 @@ def test_rules_survive_a_restart_of_all_nodes_at_new_addresses(folder, backup):
         before = rules(second)
         assert before == {**yaml.safe_load(DOCUMENT), "kind": "PlacementRules", "revision": 1}
         if backup == "file":
-            copy = folder / "1/data/placement-goakt.json"
+            copy = folder / "1/data/records-goakt.pb"
             eventually("the copy", lambda: copy.exists() and b"new disk" in copy.read_bytes())
         else:
             eventually("the copy", lambda: b"new disk" in copy_in(folder / "state.db"))
-            assert "is reserved" in second.ctl("state", "delete", ROW, "-y", code=2)
     # Without a database, the rules appear only when the second node joins.
-    (folder / "0/data/placement-goakt.json").unlink(missing_ok=True)
+    (folder / "0/data/records-goakt.pb").unlink(missing_ok=True)
 
     with named_pair(folder, *flags) as (first, _):
         eventually("the rules apply to n1", lambda: condition(first) == ("cordoned", 50))
@@ -92,32 +91,30 @@ def test_rules_survive_a_restart_of_all_nodes_at_new_addresses(folder, backup):
         eventually("the policy applies", lambda: re.search(r"n1 .*exclude", first.ctl("placement", "explain", "kind/demo.counter")))
 
 
-def test_the_copy_in_the_database_is_no_grain_but_belongs_to_backups(folder):
-    def count():
-        return request(node, "GET", "/v1/state")[1]["actors"]
-
+def test_rules_in_the_database_are_no_grains_but_belong_to_backups(folder):
     flags = (f"--plugin={build.plugin('durable_plugin')}", f"--state.sqlite.path={folder}/state.db")
     with Cluster(folder, 1, *flags).start(0) as node:
-        node.ready().ctl("node", "set", "self", "--weight", "7")
-        eventually("the copy", lambda: copy_in(folder / "state.db"))
-        assert (rows(node, "state", "list")[0], count()) == ([], 0)
-
-        # The row lies between these two, and must neither end a page nor shorten it.
-        grains = ["durable.counter/a", "later.kind/b"]
-        for grain in grains:
-            node.ctl("state", "put", grain, "{}", "--type", "durable.Count", "--if-version", "0", "-y")
-        page = request(node, "GET", "/v1/state/actors?limit=2")[1]
-        assert ([one["id"] for one in page["items"]], count()) == (grains, 2)
-        assert request(node, "GET", "/v1/state/actors?prefix=goaktd.")[1]["items"] == []
-        assert request(node, "GET", "/v1/state/actors?kind=goaktd.placement")[0] >= 400
-        path = "/v1/state/actors/" + ROW.replace("/", "%2F")
-        for method, rest in (("GET", ""), ("GET", "/timeline"), ("PUT", ""), ("DELETE", ""), ("POST", "/erase"),
-                             ("DELETE", "/reminders/any")):
-            status, problem = request(node, method, path + rest)
-            assert status == 400 and "is reserved" in problem["detail"], (method, rest, problem)
-
+        node.ready().ctl("cordon", "self", "--reason", "new disk")
+        assert (rows(node, "state", "list")[0], request(node, "GET", "/v1/state")[1]["actors"]) == ([], 0)
         node.ctl("state", "backup", f"{folder}/backup.db")
-        assert copy_in(folder / "backup.db") == copy_in(folder / "state.db")
+        assert b"new disk" in copy_in(folder / "backup.db")
+
+
+@pytest.mark.slow
+def test_without_its_database_a_cluster_keeps_its_rules_and_changes_only_cordons(folder):
+    with Postgres(folder) as database, named_pair(folder, "--state.engine=postgres", f"--state.postgres.url={database.url}") as (first, second):
+        first.ctl("placement", "pin", "sum", "n2", "--force")
+        eventually("both have the pin", lambda: rules(second)["pins"])
+        database.stop()
+        status, problem = request(second, "DELETE", "/v1/placement/pins/sum")
+        assert status == 503 and "needs the database" in problem["detail"], problem
+        second.ctl("cordon", "n2")
+        assert (rules(first)["pins"], list(rules(first)["cordons"])) == ({"sum": "n2"}, ["n2"])
+        eventually("the finding", lambda: any(one["check"] == "rules-unsaved" for one in findings(second)))
+        database.start()
+        database.wait_until_ready()
+        eventually("the cordon is saved", lambda: database.sql("SELECT key FROM goakt.records WHERE kind = 'cordon'") == "n2")
+        eventually("rules change again", lambda: request(second, "DELETE", "/v1/placement/pins/sum")[0] == 204)
 
 
 def test_documents_are_checked_and_no_change_is_lost(folder):
@@ -193,7 +190,7 @@ def test_a_file_is_applied_again_and_removes_only_what_was_confirmed(folder):
 
 
 def test_rules_that_cannot_be_saved_are_a_finding(folder):
-    obstacle = folder / "0/data/placement-goakt.json"
+    obstacle = folder / "0/data/records-goakt.pb"
     obstacle.mkdir(parents=True)
     with Cluster(folder, 1).start(0).ready() as node:
         def is_reported():

@@ -1,10 +1,9 @@
 """Placement rules survive a merge of clusters, and the replacement of their entry in etcd."""
 from support.admin import request
 from support.cluster import Cluster, events, wait_for_members
+from support.etcd import RECORDS
 from support.findings import check_says, findings
 from support.waiting import eventually
-
-RULES = "goakt.registry/goakt/goaktd.placement"
 
 
 def set_role(node, kind, role):
@@ -46,11 +45,11 @@ def test_an_older_entry_in_etcd_undoes_neither_changes_nor_removals(folder, etcd
     with Cluster(folder, 1, *etcd.store_flags).start(0) as node:
         set_role(node.ready(), "removed", "a")
         set_role(node, "changed", "a")
-        older = etcd.value(RULES).decode()
+        older = etcd.value(RECORDS).decode()
         assert request(node, "DELETE", "/v1/placement/removed")[0] == 204
         set_role(node, "changed", "b")
 
-        etcd.put(RULES, older)
-        eventually("the entry is repaired", lambda: b"removed\":{" not in etcd.value(RULES))
+        etcd.put(RECORDS, older)
+        eventually("the entry is repaired", lambda: etcd.value(RECORDS).decode() != older)
         wait_for_roles(node, {"changed": "b"})
         assert all(one["check"] != "rule-conflict" for one in findings(node))

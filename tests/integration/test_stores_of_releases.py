@@ -11,6 +11,7 @@ from support import activities, projections, stores
 from support.admin import request
 from support.cluster import Cluster, rows
 from support.cursors import position_of
+from support.etcd import Etcd
 from support.waiting import becomes, eventually
 
 pytestmark = pytest.mark.slow
@@ -126,3 +127,40 @@ def test_a_cluster_without_a_database_has_the_rules_in_its_data_directory(folder
     stores.restore_data_directory(release, "none", folder / "0")
     with running_node(folder) as node:
         check_rules(node, release)
+    assert not (folder / "0/data/placement-goakt.json").exists()
+
+
+def test_a_cluster_without_a_database_has_the_rules_in_etcd(folder):
+    """Release 3.1 has written the same document there as into its file."""
+    key = "goakt.registry/goakt/goaktd.placement"
+    document = (stores.STORES / "3.1.0/none-data/placement-goakt.json").read_text(encoding="utf-8")
+    with Etcd(folder) as etcd:
+        etcd.put(key, document)
+        with running_node(folder, *etcd.store_flags) as node:
+            check_rules(node, "3.1.0")
+            assert not etcd.value(key)
+            node.ctl("placement", "unpin", "sum")
+            before = node.ctl("placement", "get", "-o", "yaml")
+            node.stop()
+        # That is what a migration leaves behind if it is interrupted before its last step.
+        etcd.put(key, document)
+        (folder / "0/node.log").unlink()
+        with running_node(folder, *etcd.store_flags) as node:
+            assert (node.ctl("placement", "get", "-o", "yaml"), etcd.value(key)) == (before, b"")
+
+
+@pytest.mark.parametrize("engine", ["none", "sqlite", "postgres"])
+@pytest.mark.parametrize("during_upgrade", [True, False], ids=["at-once", "later"])
+def test_a_cluster_that_becomes_a_datacenter_keeps_its_rules(folder, engine, during_upgrade):
+    stores.restore_data_directory("3.1.0", engine, folder / "0")
+    with contextlib.ExitStack() as stack:
+        etcd = stack.enter_context(Etcd(folder))
+        flags = [] if engine == "none" else [*stores.plugin_flags("3.1.0"), *stack.enter_context(stores.database_of("3.1.0", engine, folder))]
+        if not during_upgrade:
+            with running_node(folder, *flags) as node:
+                eventually("the rules are read", lambda: "pin" in node.ctl("placement", "get"))
+                node.stop()
+            (folder / "0/node.log").unlink()
+        with running_node(folder, *flags, "--datacenter.enabled=true", "--datacenter.name=fra", "--datacenter.control-plane=etcd",
+                          f"--etcd.endpoints={etcd.endpoint}") as node:
+            check_rules(node, "3.1.0")

@@ -9,7 +9,7 @@ from support.waiting import DEADLINE, eventually
 # The keys of a cluster with the default system name.
 ACTORS = "goakt.registry/goakt/actors::"
 SESSIONS = "goakt.registry/goakt/goaktd.nodes::"
-RULES = "goakt.registry/goakt/goaktd.placement"
+RECORDS = "goakt.registry/goakt/goaktd.records"
 # For tests that wait until the actors of a killed node continue on others.
 SHORT_LEASE = "--cluster.etcd.ttl=5s"
 

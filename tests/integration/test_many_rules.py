@@ -1,4 +1,4 @@
-"""No part of the placement rules takes the room of another, and members do not read unchanged rules again."""
+"""A cluster can have many and large rules, and members do not read unchanged rules again."""
 import base64
 import json
 import re
@@ -7,16 +7,15 @@ import subprocess
 import pytest
 
 from support import build
-from support.admin import create_actor, post
+from support.admin import create_actor, get, post
 from support.cluster import Cluster
-from support.findings import check_says, findings
 from support.postgres import Postgres
 from support.postgres_proxy import PostgresProxy
 from support.server import requires
 from support.waiting import eventually
 
 MESSAGE = "x" * 40_000
-# The same as a StringValue, and as the stored rules have it.
+# The same as a StringValue, and as release 3.1 has stored it.
 STORED_SCHEDULE = {"target": "sum", "at_ms": 7_000_000_000_000, "type": "google.protobuf.StringValue",
                    "raw": base64.b64encode(b"\x0a\xc0\xb8\x02" + MESSAGE.encode()).decode()}
 # Of the schedules that fill_with_schedules() adds, at least.
@@ -34,51 +33,36 @@ def fill_with_schedules(node):
         assert add_schedule(node, f"large{number}")[0] == 201
 
 
-def operate(node):
-    node.ctl("placement", "set", "--kind", "demo.echo", "--strategy", "random")
-    node.ctl("placement", "rebalance", "-y")
-    node.ctl("cordon", "self")
-    node.ctl("uncordon", "self")
+def rules_of(node):
+    return json.loads(get(node, "/v1/placement-rules")[1])
 
 
 def start_with_rules(folder, **rules):
-    """Starts a node that restores these rules, as one of release 3.0 or a merge may have left them."""
+    """Starts a node that restores these rules, as release 3.1 has left them."""
     (folder / "0/data").mkdir(parents=True)
     (folder / "0/data/placement-goakt.json").write_text(json.dumps({"revision": 1, **rules}))
     return Cluster(folder, 1, "--demo.kinds=true").start(0)
 
 
-def test_schedules_leave_room_for_the_other_rules(folder):
-    with Cluster(folder, 1, "--demo.kinds=true").start(0) as node:
-        create_actor(node.ready(), {"name": "echo", "kind": "demo.echo"})
-        number = 0
-        for size in (40_000, 4_000, 400, 1):
-            while (response := add_schedule(node, f"s{number}", "x" * size))[0] == 201:
-                number += 1
-        operate(node)
-        status, problem = response
-        assert status == 400 and "the stored schedules would have" in problem["detail"], problem
-        assert "schedule cancel" in problem["hint"]
-        node.ctl("schedule", "cancel", "s0", "-y")
-        assert add_schedule(node, "again")[0] == 201
-
-
-def test_a_cluster_with_too_many_schedules_is_reported_and_can_be_operated(folder):
-    with start_with_rules(folder, schedules={f"s{number}": STORED_SCHEDULE for number in range(10)}) as node:
-        operate(node.ready())
-        assert "schedule cancel" in check_says(node, {"limit": "the stored schedules have"})["limit"]["detail"]
-        node.ctl("schedule", "pause", "s9")
-        node.ctl("schedule", "resume", "s9")
-        node.ctl("schedule", "cancel", "s0", "s1", "s2", "-y")
-        eventually("the finding has ended", lambda: all(one["check"] != "limit" for one in findings(node)))
-
-
-def test_pins_leave_room_for_schedules_and_cordons(folder):
-    with start_with_rules(folder, pins={f"{number:0200}": "n9" for number in range(1_100)}) as node:
+def test_many_schedules_and_pins_are_kept_and_only_a_huge_one_is_refused(folder):
+    schedules = {f"s{number}": STORED_SCHEDULE for number in range(20)}
+    with start_with_rules(folder, schedules=schedules, pins={f"{number:0200}": "n9" for number in range(3_000)}) as node:
         fill_with_schedules(node.ready())
         node.ctl("cordon", "self")
-        refusal = node.ctl("placement", "set", "--kind", "demo.echo", "--strategy", "random", "--force", code=2)
-        assert "the pins and policies would have" in refusal and "placement unpin" in refusal
+        status, problem = add_schedule(node, "huge", "x" * 400_000)
+        assert status == 400 and "the limit is 524288" in problem["detail"], problem
+        before = rules_of(node)
+        assert (len(before["schedules"]), len(before["pins"])) == (27, 3_000)
+    # A crash during an append leaves a part of its batch.
+    with (folder / "0/data/records-goakt.pb").open("ab") as journal:
+        journal.write(bytes(7) + b"\x50 cut off")
+    for weight in ("7", "8"):
+        (folder / "0/node.log").unlink()
+        with Cluster(folder, 1, "--node.name=n1").start(0) as node:
+            after = rules_of(node.ready())
+            assert after == before
+            node.ctl("node", "set", "self", "--weight", weight)
+            before = rules_of(node)
 
 
 def received_bytes(ports):
@@ -109,33 +93,39 @@ def test_members_do_not_read_unchanged_rules_again(folder, store, request):
         before = runs()
         eventually("three runs", lambda: runs() >= before + 3)
 
-    def change_weight():
-        first.ctl("node", "set", "self", "--weight", "7")
-        # The copy follows the member's own reads of the registry.
-        copy = folder / "1/data/placement-goakt.json"
-        eventually("the other member has it", lambda: copy.exists() and json.loads(copy.read_text())["weights"])
+    def await_copy(reference):
+        # The file follows the member's own reads of the registry.
+        copy = folder / "1/data/records-goakt.pb"
+        eventually("the other member has it", lambda: copy.exists() and reference.encode() in copy.read_bytes())
+
+    def add_large_schedules():
+        fill_with_schedules(first)
+        await_copy("large6")
+
+    def add_small_schedule():
+        first.ctl("schedule", "create", "sum", "--ref", "small", "--every", "1s", "--int", "1")
+        await_copy("small")
+        await_three_runs()
 
     with cluster.start(0) as first, cluster.start(1):
         cluster.settled()
         create_actor(first, {"name": "sum", "kind": "demo.counter"})
-        fill_with_schedules(first)
-        first.ctl("schedule", "create", "sum", "--every", "1s", "--int", "1")
-        assert traffic_of(change_weight) > LARGE_RULES
-        # The first attempt may still see copies of that change.
-        assert any(traffic_of(await_three_runs) < LARGE_RULES for _ in range(3))
+        assert traffic_of(add_large_schedules) > LARGE_RULES
+        assert traffic_of(add_small_schedule) < LARGE_RULES
 
 
 @pytest.mark.long(minutes=1)
-def test_an_unchanged_copy_in_the_database_is_not_read_again(folder):
-    """A member checks its copy once a minute."""
+def test_unchanged_rules_in_the_database_are_not_read_again(folder):
+    """A member checks the database once a minute."""
     def checks():
-        return database.log.read_text().count("= 'goaktd.placement/goakt'")
+        return database.log.read_text().count(".read_records(")
 
     with Postgres(folder, "log_statement=all", "log_parameter_max_length=100") as database, PostgresProxy(database) as proxy:
         flags = (f"--plugin={build.plugin('durable_plugin')}", f"--state.postgres.url={proxy.url}", "--demo.kinds=true")
         with Cluster(folder, 1, *flags).start(0) as node:
             fill_with_schedules(node.ready())
-            eventually("the copy", lambda: int(database.sql("SELECT max(length(state)) FROM goakt.actors")) > LARGE_RULES)
+            assert int(database.sql("SELECT sum(length(value)) FROM goakt.records")) > LARGE_RULES
+            node.ctl("placement", "get")
             checks_before, bytes_before = checks(), proxy.response_bytes
             eventually("the next check", lambda: checks() > checks_before, deadline=180)
             node.stop()
