@@ -30,7 +30,6 @@ def test_the_service_manager_is_notified_of_each_step(folder):
         hear("WATCHDOG=1", hear("WATCHDOG=1") + 1)
         for reload in (lambda: node.send(signal.SIGHUP), lambda: node.ctl("config", "reload")):
             begin = len(heard)
-            # The socket holds only ten datagrams, so this thread must keep reading those of the watchdog.
             reloading = pool.submit(reload)
             again = hear("RELOADING=1\nMONOTONIC_USEC=", begin)
             hear("READY=1", again)

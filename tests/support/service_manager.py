@@ -1,5 +1,8 @@
 """The socket of systemd."""
+import contextlib
+import select
 import socket
+import threading
 
 from support.waiting import eventually
 
@@ -13,13 +16,21 @@ class ServiceManager:
         self.socket.bind(self.path)
         self.socket.settimeout(0.1)
         self.heard = []
+        self.reading = threading.Lock()
+        threading.Thread(target=self.keep_reading, daemon=True).start()
+
+    def keep_reading(self):
+        """Reads at all times, as systemd does, because sd_notify() waits while the socket is full."""
+        waiter = select.poll()
+        waiter.register(self.socket, select.POLLIN)
+        while waiter.poll():
+            with self.reading, contextlib.suppress(socket.timeout):
+                self.heard.append(self.socket.recv(4096).decode())
 
     def listen(self):
-        while True:
-            try:
+        with self.reading, contextlib.suppress(socket.timeout):
+            while True:
                 self.heard.append(self.socket.recv(4096).decode())
-            except socket.timeout:
-                return
 
     def hear(self, text, begin=0, times=1):
         """Waits for that many datagrams with a text, and returns the index of the last one."""
