@@ -91,6 +91,7 @@ struct CellExtension {
 
   const Behaviour* original = nullptr;  // behaviours below the current one, oldest first
   std::vector<const Behaviour*> behaviours;
+  std::atomic<bool> has_other_behaviour{false};  // than the original one; any thread may read
   EnvelopeList stash;
   std::atomic<std::uint32_t> stash_size{0};  // any thread may read
 
@@ -135,6 +136,9 @@ struct CellExtension {
   // lock of this actor's child list.
   std::size_t pending_children = 0;
   std::uint32_t stop_round = 0;
+  // The last restart has left children from outside running. Written under the same lock.
+  bool has_spared_children = false;
+  bool has_run_post_stop = false;  // and the stop waits only for those children
 
   // The actor whose reply holds back user messages, and the ask that waits for it. Valid while that
   // ask is open. Any thread may read them, to find ask cycles (ask.h).

@@ -19,7 +19,8 @@
 // How actors stop. Everything here runs in the actor's own turn: a stop is a state machine of
 // control messages, never a blocked thread.
 //
-//   begin_stop: sends a stop to the children
+//   begin_stop: sends a stop to the children; a restart spares those that were spawned from
+//   outside, because no code would spawn them again
 //   finish_stop: runs when all children have stopped and all commits have ended; calls post_stop,
 //   then
 //     stop, passivate  → leave: empties the mailbox, removes the actor from the tree and releases
@@ -39,13 +40,17 @@ bool stop_children(Cell& cell, std::uint32_t flags) {
     // Under the lock: from now on no child can join, and each that ends decrements the count.
     SpinLockGuard lock(cell.system->children_lock(cell));
     cell.flags.fetch_or(flags, std::memory_order_release);
-    for (Cell* child = cell.first_child; child != nullptr; child = child->next_sibling)
-      children.push_back(pid_of(*child));
-    if (!children.empty()) {
-      CellExtension& x = extension_of(cell);
-      ++x.stop_round;
-      x.pending_children = children.size();
+    if (cell.first_child == nullptr) return false;
+    CellExtension& x = extension_of(cell);
+    x.has_spared_children = false;
+    for (Cell* child = cell.first_child; child != nullptr; child = child->next_sibling) {
+      if (flags == kRestarting && child->has(kFromOutside))
+        x.has_spared_children = true;
+      else
+        children.push_back(pid_of(*child));
     }
+    ++x.stop_round;
+    x.pending_children = children.size();
   }
   for (const Pid& child : children)
     post(child, [](Cell& c) {
@@ -53,6 +58,8 @@ bool stop_children(Cell& cell, std::uint32_t flags) {
     });
   return !children.empty();
 }
+
+void leave(Cell& cell);
 
 // Removes a child that has stopped from the tree. Continues the stop of the parent if this was the
 // last child that it waits for.
@@ -69,11 +76,15 @@ void child_stopped(Cell& child) {
       child.next_sibling->previous_sibling = child.previous_sibling;
     CellExtension* of_parent = extension_or_null(parent);
     if (of_parent == nullptr || of_parent->pending_children == 0) return;
+    if (of_parent->has_spared_children && child.has(kFromOutside)) return;
     round = of_parent->stop_round;
     if (--of_parent->pending_children != 0) return;
   }
   post(parent_pid, [round](Cell& p) {
-    if ((p.masked & kMaskStopping) != 0 && extension_of(p).stop_round == round) finish_stop(p);
+    const CellExtension& x = extension_of(p);
+    if ((p.masked & kMaskStopping) == 0 || x.stop_round != round) return;
+    if (x.has_run_post_stop) return leave(p);
+    finish_stop(p);
   });
 }
 
@@ -141,6 +152,11 @@ void unregister(Cell& cell, const std::string& path) {
 
 // Ends the actor. Afterwards its cell may serve another one.
 void leave(Cell& cell) {
+  // A restart has failed, or has become a stop.
+  if (CellExtension* const x = extension_or_null(cell); x != nullptr && x->has_spared_children) {
+    x->has_run_post_stop = true;
+    if (stop_children(cell, kStopping)) return;
+  }
   System& system = *cell.system;
   const Pid self = pid_of(cell);
   const std::string path = path_of(cell);
