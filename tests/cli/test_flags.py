@@ -38,7 +38,7 @@ UNOBSERVED = {
     "stop": {"--if-exists"}, "passivate": {"--if-exists"}, "config check": {"--elsewhere"}, "tree": {"--descendants"},
     # These need members that restart; see integration/test_roll.py.
     "cluster roll": {"--exec-timeout", "--stable", "--ignore", "--take-over", "--deadline", "--actor-grace", "--concurrency", "--force",
-                     "--require-lossless", "--amend", "--members", "--dry-run", "--wait-timeout", "--yes", "--jq"},
+                     "--accept-losses", "--require-lossless", "--amend", "--members", "--dry-run", "--wait-timeout", "--yes", "--jq"},
 }
 # For commands whose first example does not suit.
 LINES = {"reinstate": "reinstate a", "completion": "completion bash", "debug bundle": "debug bundle -f goaktd.toml",
@@ -123,7 +123,10 @@ def test_each_flag_is_refused_or_has_an_effect(folder, server, path):
             ignored += [other for other in GLOBAL_FLAGS.get(flag, []) if observe(folder, server, [*words, other])[0] != 2]
         elif seen == (usual if confirmed else observe(folder, server, words, confirmed)) or (flag == "--columns=node" and "{" in out):
             ignored.append(flag)
-    assert {flag.split("=")[0] for flag in ignored} == UNOBSERVED.get(path, set()), ignored
+    # Every command that changes something accepts --yes, also if it asks no question.
+    accepts = {flag: observe(folder, server, [*words, flag])[0] != 2 for flag in ("--yes", "--dry-run")}
+    assert accepts["--yes"] == accepts["--dry-run"]
+    assert {flag.split("=")[0] for flag in ignored} - {"--yes"} == UNOBSERVED.get(path, set()) - {"--yes"}, ignored
 
 
 @pytest.mark.parametrize("line", [
