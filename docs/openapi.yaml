@@ -505,7 +505,7 @@ paths:
       x-role: admin
       summary: "Moves the store, the grains and the relocatable actors to another datacenter. The operation dc.evacuate runs in the datacenter {id}, so requests about it need the parameter dc"
       parameters: [{$ref: "#/components/parameters/dryRun"}]
-      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [to], additionalProperties: false, properties: {to: {type: string, description: the id or the name of the successor}, reason: {type: string, maxLength: 256}}}}}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [to], additionalProperties: false, properties: {to: {type: string, description: the id or the name of the successor}, reason: {type: string, maxLength: 256}, acceptLosses: {type: boolean, description: "also move what loses its state or children; otherwise such a plan is refused with wrong-state"}}}}}}
       responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}
   /v1/dcs/{id}/promote:
     parameters: [{$ref: "#/components/parameters/id"}]
@@ -678,7 +678,7 @@ components:
         grain: {type: boolean}
         workers: {type: number, minimum: 0, description: "the average number of workers that run it: 0.25 is a quarter of the time of one worker"}
     CordonRequest: {type: object, properties: {reason: {type: string, maxLength: 500}}}
-    LeaveRequest: {type: object, properties: {reason: {type: string, maxLength: 500}, drain: {type: boolean, default: true}, requireLossless: {type: boolean, description: "refuse with wrong-state if the plan has a loss, and leave an actor running whose move would have one"}}}
+    LeaveRequest: {type: object, properties: {reason: {type: string, maxLength: 500}, drain: {type: boolean, default: true}, acceptLosses: {type: boolean, description: "also move what loses its state or children; otherwise such a plan is refused with wrong-state"}, requireLossless: {type: boolean, description: "refuse with wrong-state if the plan has a loss, and leave an actor running whose move would have one"}}}
     DrainRequest:
       type: object
       properties:
@@ -690,12 +690,14 @@ components:
         leave: {type: boolean, description: stop the node afterwards; needs the role admin}
         force: {type: boolean, description: "skip the checks, override pins and policies, and leave even if actors remain"}
         keepCordoned: {type: boolean, default: true, description: after a drain that has not succeeded}
+        acceptLosses: {type: boolean, description: "also move what loses its state or children; otherwise such a plan is refused with wrong-state"}
         requireLossless: {type: boolean, description: "refuse with wrong-state if the plan has a loss, and leave an actor running whose move would have one"}
     MoveRequest:
       type: object
       properties:
         to: {type: string, description: by default the member that a drain would choose}
         allowStopStart: {type: boolean, description: required for the actors of a GoAkt (Go) node}
+        acceptLosses: {type: boolean, description: "also move what loses its state or children; otherwise such a plan is refused with wrong-state"}
         requireLossless: {type: boolean, description: "refuse with wrong-state if the plan has a loss, and leave an actor running whose move would have one"}
         graceMs: {type: integer, minimum: 1, maximum: 600000, default: 10000}
     BulkMoveRequest: {allOf: [{$ref: "#/components/schemas/MoveRequest"}, {type: object, required: [from], properties: {from: {type: string}, kind: {type: string}, limit: {type: integer, minimum: 1}}}]}
@@ -703,6 +705,7 @@ components:
       type: object
       properties:
         by: {enum: [count, work], default: count, description: "with work, saturated members hand their busiest actors and grains to less busy ones, in one round; that gets peer-unsupported while a member runs GoAkt (Go). If a rebalance by count moves nothing although a member is saturated, or the plan of a rebalance by work has no moves, its result or the `detail` of its plan has `warnings`"}
+        acceptLosses: {type: boolean, description: "also move what loses its state or children; otherwise such a plan is refused with wrong-state"}
         requireLossless: {type: boolean, description: "refuse with wrong-state if the plan has a loss, and leave an actor running whose move would have one; if the node fails, no member continues the moves"}
         kind: {type: string, description: "only actors or grains of this kind; grains that are not durable move only if it is set, and lose their state"}
         maxMoves: {type: integer, minimum: 1, description: of actors and grains together}

@@ -48,31 +48,36 @@ class Echo final : public goakt::Actor {
   static constexpr auto exposes = goakt::messages<StringValue, Struct>();
 };
 
-class Counter final : public goakt::Actor {
-  goakt::Result<Int64Value> add(const Int64Value& message) {
-    GOAKT_TRY(sum_, checked_sum(sum_, message.value()));
-    return number(sum_);
-  }
-
-  Int64Value get(const Empty&) { return number(sum_); }
-
-  std::int64_t sum_ = 0;
-
+// An actor whose state is a number, which it takes along when it moves.
+class Counting : public goakt::Actor {
  public:
-  static constexpr auto handles = goakt::handlers(&Counter::add, &Counter::get);
-  static constexpr auto exposes = goakt::messages<Int64Value, Empty>();
-
   std::optional<std::string> save_snapshot() const override {
-    return number(sum_).SerializeAsString();
+    return number(count_).SerializeAsString();
   }
 
   goakt::Status restore_snapshot(std::string_view snapshot) override {
     Int64Value saved;
     if (!saved.ParseFromString(std::string(snapshot)))
       return goakt::fail("demo.BadSnapshot", "not a number");
-    sum_ = saved.value();
+    count_ = saved.value();
     return {};
   }
+
+ protected:
+  std::int64_t count_ = 0;
+};
+
+class Counter final : public Counting {
+  goakt::Result<Int64Value> add(const Int64Value& message) {
+    GOAKT_TRY(count_, checked_sum(count_, message.value()));
+    return number(count_);
+  }
+
+  Int64Value get(const Empty&) { return number(count_); }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Counter::add, &Counter::get);
+  static constexpr auto exposes = goakt::messages<Int64Value, Empty>();
 };
 
 class Tally final : public goakt::Durable<Int64Value> {
@@ -103,19 +108,17 @@ class Sleeper final : public goakt::Actor {
   static constexpr auto exposes = goakt::messages<Duration>();
 };
 
-class Crasher final : public goakt::Actor {
+class Crasher final : public Counting {
   Int64Value crash(const StringValue& message) { throw std::runtime_error(message.value()); }
 
-  Int64Value survived(const Empty&) { return number(++calls_); }
-
-  std::int64_t calls_ = 0;
+  Int64Value survived(const Empty&) { return number(++count_); }
 
  public:
   static constexpr auto handles = goakt::handlers(&Crasher::crash, &Crasher::survived);
   static constexpr auto exposes = goakt::messages<StringValue, Empty>();
 };
 
-class Pinger final : public goakt::Actor {
+class Pinger final : public Counting {
   goakt::Result<Duration> start(const Duration& message, goakt::ReceiveContext& ctx) {
     if (message.seconds() < 0 || message.seconds() > kMaxInterval.count() || message.nanos() < 0)
       return goakt::fail("demo.BadInterval", "the interval must be from 0 to 31536000 seconds");
@@ -131,16 +134,16 @@ class Pinger final : public goakt::Actor {
     return message;
   }
 
-  Int64Value ping(const Empty&) { return number(++pings_); }
+  Int64Value ping(const Empty&) { return number(++count_); }
 
   static constexpr std::chrono::milliseconds kMinInterval{1};
   static constexpr std::chrono::seconds kMaxInterval{31'536'000};
-  std::int64_t pings_ = 0;
 
  public:
   static constexpr auto handles = goakt::handlers(&Pinger::start, &Pinger::ping);
 };
 
+// It has no snapshot, so it shows how a drain refuses to lose state.
 class Tree final : public goakt::Actor {
   goakt::Result<Int64Value> grow(const Int64Value& message, goakt::ReceiveContext& ctx) {
     if (message.value() < 0 || message.value() > kMaxChildren)

@@ -15,7 +15,8 @@ namespace goaktd {
 //                 minute
 //   demo.pinger   after a Duration, sends an Empty to itself at that interval; zero stops it.
 //                 Replies to an Empty with their number
-//   demo.tree     spawns an Int64Value of children of the same kind
+//   demo.tree     spawns an Int64Value of children of the same kind; the only one that loses
+//                 state in a move
 void demo_kinds(goakt::Plugin& plugin);
 
 // Registers the demo kinds and demo.tally, a durable grain with the messages of demo.counter. It

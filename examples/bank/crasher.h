@@ -4,7 +4,10 @@
 
 #include <goakt/goakt.h>
 
+#include <optional>
 #include <stdexcept>
+#include <string>
+#include <string_view>
 
 namespace bank {
 
@@ -24,6 +27,19 @@ class Crasher final : public goakt::Actor {
 
  public:
   static constexpr auto handles = goakt::handlers(&Crasher::crash, &Crasher::survived);
+
+  // With a snapshot, the count also survives a drain of its node.
+  std::optional<std::string> save_snapshot() const override {
+    return survived({}).SerializeAsString();
+  }
+
+  goakt::Status restore_snapshot(std::string_view snapshot) override {
+    Crashes saved;
+    if (!saved.ParseFromString(std::string(snapshot)))
+      return goakt::fail("bank.BadSnapshot", "the snapshot is not a count of crashes");
+    crashes_ = saved.survived();
+    return {};
+  }
 };
 
 }  // namespace bank

@@ -10,7 +10,8 @@ from support.node import Node
 from support.waiting import eventually
 
 SUCCEEDED = r"(?m)^succeeded\b"
-LOSSLESS = "Refuse to lose any state or child"
+LOSSLESS = "Refuse every loss, also of timers and idle grains"
+ACCEPT = "Accept the loss of state that has no snapshot"
 
 
 @contextlib.contextmanager
@@ -142,13 +143,17 @@ def test_an_operator_requires_lossless_moves_and_forces_a_drain(folder, page, po
         assert page.has(f"{DIALOG}//button[@class = 'primary'][@disabled]")
 
     def refuses_to_lose_the_state(command):
+        is_refused("needs consent")
+        page.click(ACCEPT)
+        page.shows(f"goaktctl {command} --accept-losses", DIALOG)
+        page.shows("Would lose the state of 1 actor", DIALOG)
         page.click(LOSSLESS)
         page.shows(f"goaktctl {command} --require-lossless", DIALOG)
         is_refused("would lose")
         page.click("Cancel", DIALOG)
 
     with nodes_in_zones(folder, port, *flags) as (first, _, _):
-        create_actor(first, {"name": "echo", "kind": "demo.echo"})
+        create_actor(first, {"name": "echo", "kind": "demo.tree"})
         sign_in(page, port)
         page.driver.execute_script("location.hash = '#/actor?name=echo'")
         page.click("Move", "//main")
@@ -170,6 +175,8 @@ def test_an_operator_requires_lossless_moves_and_forces_a_drain(folder, page, po
         is_refused("pinned")
         page.click("Skip the checks, and override pins and policies")
         page.shows("goaktctl drain ash --force", DIALOG)
+        is_refused("needs consent")
+        page.click(ACCEPT)
         confirm(page, "Drain", SUCCEEDED)
         eventually("the actor has left its pin", lambda: node_of(first, "echo") in ("birch", "cedar"))
 

@@ -68,8 +68,8 @@ def test_any_member_serves_the_grains_of_all(folder):
             node.ctl("passivate", PLAIN, code=3)
 
         second.ctl("schedule", "create", "grains.counter/c", "--every", "1h", "--json", '{"amount": 1}', "--ref", "hourly")
-        assert "would deactivate 1 grain" in first.ctl("drain", ids[1], "--dry-run", "-y")
-        drain = document(first, "drain", ids[1], "-y")
+        assert "would deactivate 1 grain" in first.ctl("drain", ids[1], "--accept-losses", "--dry-run", "-y")
+        drain = document(first, "drain", ids[1], "--accept-losses", "-y")
         result = drain["result"]
         assert (result["grains"], drain["progress"]["done"], drain["progress"]["total"]) == (1, 1, 1)
         assert "schedules" not in result
@@ -91,5 +91,5 @@ def test_any_member_serves_the_grains_of_all(folder):
         # A busy grain does not hold a drain beyond its deadline.
         first.ctl("send", PLAIN, "--json", '{"pauseMs": 600000}')
         first.said("grain pauses")
-        drain = first.try_ctl("drain", ids[0], "--force", "--deadline", "200ms", "--actor-grace", "10m", "-y", "-o", "json")
+        drain = first.try_ctl("drain", ids[0], "--force", "--accept-losses", "--deadline", "200ms", "--actor-grace", "10m", "-y", "-o", "json")
         assert drain.returncode in (9, 10) and "grains.counter" in [one["id"] for one in json.loads(drain.stdout)["failures"]]

@@ -46,7 +46,7 @@ def test_a_rebalance_includes_grains_but_discards_no_state_without_consent(folde
             assert {ask(first, cart, "shop.Get")["value"] for cart in CARTS} == {7}
             assert shop.grain_counts(nodes, COUNTER) == [0, 0, 6]
 
-            assert "moved 4 grains" in first.ctl("placement", "rebalance", "--kind", COUNTER, "-y")
+            assert "moved 4 grains" in first.ctl("placement", "rebalance", "--kind", COUNTER, "--accept-losses", "-y")
             assert first.ctl("placement", "rebalance", "--dry-run") == "would move 0 actors\n"
 
             header, *lines = (line.split() for line in first.ctl("cluster", "upgrade-order").splitlines())

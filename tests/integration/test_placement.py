@@ -66,7 +66,8 @@ def test_each_command_works_for_each_target_or_is_refused_as_documented(folder):
                 line = command.strip("`").replace("TARGET", target).replace("KIND", kind).replace("MESSAGE", message)
                 if "NODE" in line:
                     line = line.replace("NODE", node_of(second, target))
-                words = line.split()
+                # The grains of this kind are kept active, and a move loses their state.
+                words = line.split() + ["--accept-losses"] * (line.startswith("move") and kind == PLAIN)
                 result = second.try_ctl(*words)
                 if (result.returncode == 0) != (cell == "yes") or (cell != "yes" and cell.strip('"') not in result.stderr):
                     wrong.append(f"{line}: {result.returncode} {result.stderr}")
@@ -111,14 +112,14 @@ def test_rules_place_grains_and_yield_when_no_node_satisfies_them(folder):
         assert activate(first, f"{PLAIN}/big") == "n3"
         assert "would run against a preference" in first.ctl("drain", "n3", "-y", code=4)
         assert "cannot move" in first.ctl("drain", "n3", "--to", "n2", "-y", code=4)
-        first.ctl("drain", "n3", "--force", "--to", "n2", "-y")
+        first.ctl("drain", "n3", "--force", "--to", "n2", "--accept-losses", "-y")
         assert node_of(first, f"{PLAIN}/big") == "n2"
         assert activate(first, f"{PLAIN}/meanwhile") != "n3"
         check_says(first, {"misplaced": "runs on n2 although the policy requires the role big"})
         first.ctl("uncordon", "n3")
         for node in (first, second):
             eventually("n3 is back", lambda node=node: verdicts(node, f"kind/{PLAIN}")["n3"] == "preferred")
-        first.ctl("placement", "rebalance", "--kind", PLAIN, "-y")
+        first.ctl("placement", "rebalance", "--kind", PLAIN, "--accept-losses", "-y")
         eventually("the grains have moved back", lambda: all(one["check"] != "misplaced" for one in findings(first)))
 
         # It fails while the others are cordoned.

@@ -278,7 +278,7 @@ def test_an_actor_moves_to_a_go_node_while_another_one_sends_to_it(folder):
             return [int(text[4:]) for _, text in sender.heard + target.heard]
 
         send(500)
-        moving = pool.submit(node.ctl, "move", "moves", "--to", target_id)
+        moving = pool.submit(node.ctl, "move", "moves", "--to", target_id, "--accept-losses")
         while not moving.done():
             send(10)
         moving.result()

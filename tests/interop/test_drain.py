@@ -52,7 +52,7 @@ def test_a_goaktd_is_drained_to_a_go_node(folder):
         for i in range(4):
             assert go.place in go.asks("spawn", f"placed{i}", "round-robin", event="spawned")["address"], "redirected spawn"
 
-        errors, _ = ask_during(lambda: node.ctl("drain", "self", "-y"), go, names)
+        errors, _ = ask_during(lambda: node.ctl("drain", "self", "--accept-losses", "-y"), go, names)
         # As in a relocation of GoAkt, a name has no record while a Go node starts the actor.
         assert [error for error in errors if "not found" not in error] == [], "other errors"
         assert actors_of(node) == [], "actors that remain"
@@ -75,7 +75,8 @@ def test_tells_to_the_former_address_reach_a_go_node_in_order(folder):
         node.ctl("spawn", "moved", "--kind", "main.echo")
         former = go.finds("moved").split("@")[1].split("/")[0]
         node.ctl("spawn", "child", "--kind", "main.echo", "--parent", "moved")
-        drain = node.try_ctl("drain", "self", "-y")
+        assert "moved/child" in node.ctl("drain", "self", "-y", code=4)
+        drain = node.try_ctl("drain", "self", "--accept-losses", "-y")
         assert drain.returncode == 0 and "lost 1 child: moved/child" in drain.stderr, drain.stderr
         # More than a forwarder sends between two flushes.
         for text in ("first", "second"):

@@ -64,5 +64,5 @@ def test_an_actor_with_an_unknown_option_moves_to_a_go_node(folder):
             leader.sendall(frame("internalpb.RelocateBatchRequest", field(1, b"127.0.0.1:1") + field(2, record)))
             assert b"RelocateBatchResponse" in leader.recv(4096)
         assert actors_of(node) == ["newer"]
-        node.ctl("drain", "self", "-y")
+        node.ctl("drain", "self", "--accept-losses", "-y")
         assert go.place in go.finds("newer")

@@ -1,4 +1,5 @@
 #include "command.h"
+#include "commands/drain.h"
 #include "exit_codes.h"
 #include "requests/operation.h"
 #include "requests/query.h"
@@ -110,9 +111,11 @@ int start_transfer(Session& session, const std::string& id, std::string_view act
   return follow_operation(session, *std::move(operation));
 }
 
-int evacuate_datacenter(Session& session, const DcChange& change, const std::string& successor) {
+int evacuate_datacenter(Session& session, const DcChange& change, const std::string& successor,
+                        bool accepts_losses) {
   const std::string to(plain_id("dc", successor));
   Json body{{"to", to}};
+  if (accepts_losses) body["acceptLosses"] = true;
   if (!change.reason.empty()) body["reason"] = change.reason;
   if (const auto exit = session.confirm_moves("evacuate " + change.id + " to " + to, change.id,
                                               dc_target(change.id, "/evacuate"), body.dump()))
@@ -123,6 +126,7 @@ int evacuate_datacenter(Session& session, const DcChange& change, const std::str
 Command dc_drain_command() {
   auto o = std::make_shared<DcChange>();
   auto to = std::make_shared<std::string>();
+  auto accepts_losses = std::make_shared<bool>();
   return {
       .noun = "dc",
       .verb = "drain",
@@ -134,10 +138,11 @@ Command dc_drain_command() {
                 {"--reason", &o->reason, "note for other operators"},
                 {"--to", to.get(),
                  "evacuate the store, the grains and the actors to this datacenter", false, "@dc"},
+                Flag{"--accept-losses", accepts_losses.get(), kAcceptLossesHelp}.needing({"--to"}),
                 o->version_flag()},
       .alternatives = {{"--to"}, {"--if-version"}},
-      .run = [o, to](Session& session) -> int {
-        if (!to->empty()) return evacuate_datacenter(session, *o, *to);
+      .run = [o, to, accepts_losses](Session& session) -> int {
+        if (!to->empty()) return evacuate_datacenter(session, *o, *to, *accepts_losses);
         if (const auto exit = session.confirm("drain " + o->id, o->id)) return *exit;
         return o->send(session, "/drain");
       },

@@ -65,6 +65,7 @@ void add_no_move_flag(Command& drain) {
                reason = target_of<std::string>(drain, "--reason"),
                leaves = target_of<bool>(drain, "--leave"),
                is_lossless = target_of<bool>(drain, "--require-lossless"),
+               accepts_losses = target_of<bool>(drain, "--accept-losses"),
                start = std::move(drain.run)](Session& session) -> int {
     if (!*skips_moves) return start(session);
     if (!*leaves) return session.usage("--no-move requires --leave");
@@ -72,6 +73,7 @@ void add_no_move_flag(Command& drain) {
     if (!reason->empty()) body["reason"] = *reason;
     body["drain"] = false;
     if (*is_lossless) body["requireLossless"] = true;
+    if (*accepts_losses) body["acceptLosses"] = true;
     const std::string target = item_target("/v1/nodes", *node, "/leave");
     if (const auto exit = session.confirm_moves("leave " + *node, *node, target, body.dump()))
       return *exit;
@@ -117,6 +119,7 @@ std::vector<RequestPart> drain_options() {
            "time for an actor to finish its current message"},
           {"--concurrency", "concurrency", As::number,
            "maximum number of actors that move at the same time"},
+          {"--accept-losses", "acceptLosses", As::on, kAcceptLossesHelp},
           kRequireLossless};
 }
 

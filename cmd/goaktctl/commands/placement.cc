@@ -22,6 +22,7 @@ Command move_command() {
     std::string name, from, to, kind;
     std::int64_t limit = -1;
     bool allow_stop_start = false;
+    bool accepts_losses = false;
     bool requires_lossless = false;
   };
 
@@ -42,12 +43,14 @@ Command move_command() {
                 {"--to", &o->to, "the target node", false, "@node"},
                 {"--allow-stop-start", &o->allow_stop_start,
                  "stop an actor and start it on the target node if it cannot be moved live"},
+                {"--accept-losses", &o->accepts_losses, kAcceptLossesHelp},
                 {"--require-lossless", &o->requires_lossless, kRequireLosslessHelp}},
       .alternatives = {{"NAME"}, {"--from", "--kind", "--limit"}},
       .run = [o](Session& session) -> int {
         Json body = Json::object();
         if (!o->to.empty()) body["to"] = o->to;
         if (o->allow_stop_start) body["allowStopStart"] = true;
+        if (o->accepts_losses) body["acceptLosses"] = true;
         if (o->requires_lossless) body["requireLossless"] = true;
         if (is_grain_text(o->name))
           return start_operation(session, grain_target(o->name, "/move"), body);
@@ -146,6 +149,7 @@ std::vector<Command> placement_commands() {
                 "do not move actors that have started or moved within this time (default: 60s)"},
                {"--concurrency", "concurrency", As::number,
                 "maximum number of actors that move at the same time"},
+               {"--accept-losses", "acceptLosses", As::on, kAcceptLossesHelp},
                {"--require-lossless", "requireLossless", As::on, kRequireLosslessHelp}},
           .confirms = true,
           .exits = {Exit::conflict, Exit::wait_timeout, Exit::impossible, Exit::partial},

@@ -416,8 +416,14 @@ class Roll {
     });
     if (!started || !operation) return started;
     const int exit = await_operation(session_, *operation);
+    // A drain refuses a loss with this code, and --force is no consent to it.
+    const auto is_refusal = [](const Json& one) { return one.text("code") == "invalid-argument"; };
+    const bool lacks_consent = !o_.drain_body().is_true("acceptLosses") &&
+                               (operation->text("problem.code") == "invalid-argument" ||
+                                std::ranges::any_of(operation->items("failures"), is_refusal));
     const bool is_overridden = o_.is_forced && !o_.drain_body().is_true("requireLossless") &&
-                               is_finished(*operation) && operation->text("state") != "cancelled";
+                               !lacks_consent && is_finished(*operation) &&
+                               operation->text("state") != "cancelled";
     if (is_overridden) return {};
     if (exit != Exit::ok)
       return roll_failure(exit, "drain-failed", "the drain of " + at_->node + " has not succeeded");

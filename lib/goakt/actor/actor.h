@@ -130,6 +130,12 @@ class GOAKT_API Actor {
   // exposed messages to every actor of the class. It does not let them read events.
   static constexpr bool is_public = false;
 
+  // Redeclare this member as true if a new object can take the place of this one without a loss,
+  // for example because the data members are only settings or caches. Such an actor may move to
+  // another node without a snapshot. A class without data members need not say so, unless it
+  // changes its behaviour or stashes messages.
+  static constexpr bool is_stateless = false;
+
   // Called before the first message and at each restart. After an error it is retried, up to
   // SystemOptions::actor_init_max_retries calls in total.
   virtual Status pre_start(Context&) { return {}; }

@@ -329,12 +329,25 @@ std::string ReceiveContext::correlation_id() const {
 
 // -- Behaviours
 
+namespace {
+
+// The current behaviour is state that a move loses, so plans must know of it.
+void switch_behaviour(Cell& cell, CellExtension& x, const Behaviour* behaviour) {
+  cell.behaviour = behaviour;
+  x.has_other_behaviour.store(behaviour != x.original, std::memory_order_relaxed);
+  std::atomic<bool>& of_kind = cell.kind->has_changed_behaviour;
+  if (cell.has(internal::kGrain) && !of_kind.load(std::memory_order_relaxed))
+    of_kind.store(true, std::memory_order_relaxed);
+}
+
+}  // namespace
+
 void ReceiveContext::become(const Behaviour& behaviour) {
   Cell& cell = cell_of(*this);
   CellExtension& x = extension_of(cell);
   if (x.original == nullptr) x.original = cell.behaviour;
   x.behaviours.clear();
-  cell.behaviour = &behaviour;
+  switch_behaviour(cell, x, &behaviour);
 }
 
 void ReceiveContext::become_stacked(const Behaviour& behaviour) {
@@ -342,7 +355,7 @@ void ReceiveContext::become_stacked(const Behaviour& behaviour) {
   CellExtension& x = extension_of(cell);
   if (x.original == nullptr) x.original = cell.behaviour;
   x.behaviours.push_back(cell.behaviour);
-  cell.behaviour = &behaviour;
+  switch_behaviour(cell, x, &behaviour);
 }
 
 void ReceiveContext::unbecome() {
@@ -350,7 +363,7 @@ void ReceiveContext::unbecome() {
   CellExtension* x = extension_or_null(cell);
   if (x == nullptr || x->original == nullptr) return;
   x->behaviours.clear();
-  cell.behaviour = x->original;
+  switch_behaviour(cell, *x, x->original);
 }
 
 void ReceiveContext::unbecome_stacked() {
@@ -358,7 +371,7 @@ void ReceiveContext::unbecome_stacked() {
   CellExtension* x = extension_or_null(cell);
   if (x == nullptr || x->behaviours.empty())
     return err(Error(ErrorCode::invalid_argument, "there is no behaviour below the current one"));
-  cell.behaviour = x->behaviours.back();
+  switch_behaviour(cell, *x, x->behaviours.back());
   x->behaviours.pop_back();
 }
 

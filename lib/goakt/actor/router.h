@@ -115,6 +115,9 @@ class GOAKT_API RouterBase : public Actor {
  public:
   ~RouterBase() override;
 
+  // A router spawns its routees again after a move. Their state is up to their own class.
+  static constexpr bool is_stateless = true;
+
   // Checks the options. Errors: invalid_router_pool_size, consistent_hash_router_misconfigured,
   // scatter_gather_router_misconfigured, tail_chopping_router_misconfigured.
   Status pre_start(Context& ctx) final;

@@ -56,7 +56,8 @@ bool has_acceptable_names(const SparedActorsRequest& query) {
 }
 
 void write_tree_summary(const wire::TreeSummary& tree, SparedActorsResponse::Tree& to) {
-  to.set_may_save_snapshot(tree.may_save_snapshot);
+  to.set_state(static_cast<std::uint32_t>(tree.state));
+  for (const std::string& role : tree.roles) to.add_roles(role);
   write_sample(tree.descendants, *to.mutable_descendants());
   write_sample(tree.without_snapshot, *to.mutable_without_snapshot());
   write_sample(tree.from_code, *to.mutable_from_code());
@@ -105,6 +106,8 @@ RequestResult<GrainLoadsResponse> report_grain_loads(const HandlerContext& node,
     load.set_kind(kind.kind);
     load.set_active(static_cast<std::uint32_t>(kind.active));
     load.set_is_durable(grains.is_durable(kind.kind));
+    const StateInMove state = grains.state_in_move(kind.kind);
+    load.set_state(static_cast<std::uint32_t>(state));
     load.set_is_movable(rebalancing != Rebalancing::never);
     load.set_needs_consent(rebalancing == Rebalancing::if_durable && !load.is_durable());
     load.set_is_placed_by_hash(grains.options_of(kind.kind)->placement == Placement::hash);
@@ -165,6 +168,7 @@ wire::Encoded<std::vector<MoveResult>> MoveRequest::encode(const HostPort&) cons
   for (const std::string& name : names) query.add_names(name);
   query.set_target(target);
   query.set_requires_lossless(requires_lossless);
+  query.set_accepts_losses(accepts_losses);
   query.set_grace_ms(static_cast<std::uint32_t>(grace / std::chrono::milliseconds(1)));
   return wire::expect<Response, MoveActorsResponse>(
       std::move(query), [this](const MoveActorsResponse& answer) -> Result<Response> {
@@ -194,9 +198,10 @@ wire::Encoded<std::vector<wire::TreeSummary>> DescribeTrees::encode(const HostPo
       [count = names.size()](const SparedActorsResponse& answer) -> Result<Response> {
         Response trees;
         for (const auto& tree : answer.trees())
-          trees.push_back({tree.may_save_snapshot(), read_sample(tree.descendants()),
+          trees.push_back({state_in_move_from(tree.state()), read_sample(tree.descendants()),
                            read_sample(tree.without_snapshot()), read_sample(tree.from_code()),
-                           read_sample(tree.beyond_limits())});
+                           read_sample(tree.beyond_limits()),
+                           std::set<std::string>(tree.roles().begin(), tree.roles().end())});
         if (trees.size() != count) return fail(ErrorCode::invalid_response);
         return trees;
       });
@@ -212,13 +217,14 @@ wire::TreeSummary summarize_tree(const Pid& actor) {
   std::size_t sent = 0;
   for (const TreeMember& member : members) {
     if (&member == &members.front()) {
-      tree.may_save_snapshot = member.may_save_snapshot;
+      tree.state = member.state;
       continue;
     }
     tree.descendants.add(member.path);
-    if (!member.may_save_snapshot) tree.without_snapshot.add(member.path);
+    if (member.state == StateInMove::lost) tree.without_snapshot.add(member.path);
+    if (!member.role.empty()) tree.roles.insert(member.role);
     // As in pack_tree(), which skips a descendant that has neither options nor a snapshot.
-    if ((member.is_from_outside || member.may_save_snapshot) &&
+    if ((member.is_from_outside || member.state == StateInMove::saved) &&
         (!is_descendant_path(member.path, members.front().path) || ++sent > Descendant::kMaxCount))
       tree.beyond_limits.add(member.path);
     else if (!member.is_from_outside)
@@ -262,7 +268,8 @@ void add_placement_requests(Handlers& handlers, HandlerContext& node) {
         const MoveRequest request{{query.names().begin(), query.names().end()},
                                   query.target(),
                                   std::chrono::milliseconds(query.grace_ms()),
-                                  query.requires_lossless()};
+                                  query.requires_lossless(),
+                                  query.accepts_losses()};
         if (request.names.size() > MoveRequest::kMaxNames || request.grace > MoveRequest::kMaxGrace)
           return reject(RemoteCode::invalid_argument, Error(ErrorCode::invalid_argument));
         return Work([&node, request] {

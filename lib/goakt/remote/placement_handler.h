@@ -36,6 +36,7 @@ struct GOAKT_INTERNAL_API MoveRequest {
   Duration grace{};
   // See cluster::MoveOptions.
   bool requires_lossless = false;
+  bool accepts_losses = false;
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
 

@@ -69,6 +69,8 @@ class Witness final : public goakt::Actor {
   const std::string instance_ = std::string(std::getenv("FAULTS_NODE")) + "/" + nanoseconds_now();
 
  public:
+  // Each object is meant to be a new instance.
+  static constexpr bool is_stateless = true;
   static constexpr auto handles =
       goakt::handlers(&Witness::begin, &Witness::tick, &Witness::identify);
   static constexpr auto exposes = goakt::messages<google::protobuf::Empty>();

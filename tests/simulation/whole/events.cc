@@ -362,7 +362,8 @@ void Events::drain(Machine node, const Hold& hold) {
     const std::vector<goakt::GrainId> grains = eager_grains_of(node);
     // Without force, the placement rule keeps its last node from being drained.
     const auto operation = deployment_.process(node).maintenance().drainer().start(
-        {.limits = {.deadline = 1min}, .is_forced = node == deployment_.big_node});
+        {.limits = {.deadline = 1min, .accepted = goakt::cluster::AcceptedLosses::all},
+         .is_forced = node == deployment_.big_node});
     if (!operation) return note(node, "the drain is refused: " + operation.error().detail());
     deployment_.retired.insert(node);
     follow_drain(node, *operation, grains, hold);

@@ -53,10 +53,13 @@ struct Family {
     supervisor->any_error(goakt::Directive::restart);
     parent = kit.spawn<Parent>("parent", {.supervisor = supervisor}, can_start);
     kit.run();
-    own = parent.child("own").value();
-    guest =
-        goakt::spawn_child_from_outside(parent, "guest", {goakt::internal::spec_of<Child>({}), {}})
-            .value();
+    auto child = parent.child("own");
+    REQUIRE(child.has_value());
+    own = *child;
+    child =
+        goakt::spawn_child_from_outside(parent, "guest", {goakt::internal::spec_of<Child>({}), {}});
+    REQUIRE(child.has_value());
+    guest = *child;
   }
 
   std::shared_ptr<bool> can_start = std::make_shared<bool>(true);

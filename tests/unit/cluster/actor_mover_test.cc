@@ -877,10 +877,10 @@ TEST_CASE_FIXTURE(Trio, "the inventory of a tree tells what can move") {
       internal::spawn_child(a.spawn_below(x, "child"), "plain", internal::spec_of<Agent>({}), {}));
   const std::vector<TreeMember> tree = inventory_of(x);
   REQUIRE(tree.size() == 3);
-  CHECK((tree[0].path == "x" && tree[0].may_save_snapshot));
+  CHECK((tree[0].path == "x" && tree[0].state == StateInMove::saved));
   CHECK((tree[1].path == "x/child" && tree[1].kind == "ledger" && tree[1].is_from_outside));
-  CHECK(
-      (tree[2].path == "x/child/plain" && !tree[2].is_from_outside && !tree[2].may_save_snapshot));
+  CHECK((tree[2].path == "x/child/plain" && !tree[2].is_from_outside &&
+         tree[2].state != StateInMove::saved));
 }
 
 TEST_CASE("a tree that exceeds its request loses the largest snapshots") {

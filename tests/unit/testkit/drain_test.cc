@@ -194,7 +194,7 @@ class Forgetful final : public goakt::Actor {
   static constexpr auto handles = goakt::handlers(&Forgetful::add);
 };
 
-TEST_CASE("drain: one that must be lossless stops at the move, and another names the loss") {
+TEST_CASE("drain: it stops at a move that would lose state, or accepts and names the loss") {
   TestCluster cluster(1, {.nodes = 2}, [](goakt::Plugin& p) { p.actor<Forgetful>("forgetful"); });
   cluster.node(0).spawn_on("memo", "forgetful", {.node = cluster.address(1)});
   cluster.node(0).ask<Number>("memo", number(7));
@@ -203,10 +203,12 @@ TEST_CASE("drain: one that must be lossless stops at the move, and another names
   CHECK_THROWS_WITH_AS(cluster.drain(1, lossless),
                        doctest::Contains("would lose the state of memo"), goakt::TestFailure);
   CHECK(Forgetful::snapshots == 1);
+  CHECK_THROWS_WITH_AS(cluster.drain(1), doctest::Contains("would lose the state of memo"),
+                       goakt::TestFailure);
   CHECK(cluster.node_of("memo") == 1);
   CHECK(cluster.node(0).ask<Number>("memo", number(0)).value() == 7);
 
-  const std::vector<std::string> losses = cluster.drain(1, goakt::TestDrainOptions());
+  const std::vector<std::string> losses = cluster.drain(1, {.accept_losses = true});
   REQUIRE(losses.size() == 1);
   CHECK(losses[0] == "the state of 1 actor: memo (it saves no snapshot)");
   CHECK(cluster.node_of("memo") == 0);

@@ -150,6 +150,8 @@ class Peer final : public goakt::Actor {
   Reading news_;
 
  public:
+  // The probes need only what it hears from their start on.
+  static constexpr bool is_stateless = true;
   static constexpr auto handles =
       goakt::handlers(&Peer::hear, &Peer::news, &Peer::numbers, &Peer::replica);
 

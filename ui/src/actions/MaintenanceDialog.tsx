@@ -1,22 +1,19 @@
 import { useState } from "preact/hooks";
 import { Checkbox } from "../components/Checkbox";
 import { Field } from "../components/Field";
-import { maintain, requireLossless } from "./change";
+import { maintain, accepting, type AcceptedLosses } from "./change";
 import { Confirm } from "./Confirm";
-import { LosslessCheckbox } from "./Losses";
+import { LossChoice } from "./Losses";
 
 export function MaintenanceDialog({ verb, node }: { verb: "Cordon" | "Drain"; node: string }) {
   const [reason, setReason] = useState("");
   const [isForced, setForced] = useState(false);
-  const [isLossless, setLossless] = useState(false);
+  const [losses, setLosses] = useState<AcceptedLosses>("minor");
   return (
     <Confirm
       verb={verb}
       subject={node}
-      change={requireLossless(
-        maintain(verb === "Drain" ? "drain" : "cordon", node, reason, isForced),
-        isLossless,
-      )}
+      change={accepting(maintain(verb === "Drain" ? "drain" : "cordon", node, reason, isForced), losses)}
     >
       <Field label="Reason" note="optional">
         <input maxLength={500} value={reason} onInput={(event) => setReason(event.currentTarget.value)} />
@@ -26,7 +23,7 @@ export function MaintenanceDialog({ verb, node }: { verb: "Cordon" | "Drain"; no
           <Checkbox checked={isForced} onChange={setForced}>
             Skip the checks, and override pins and policies
           </Checkbox>
-          <LosslessCheckbox checked={isLossless} onChange={setLossless} />
+          <LossChoice value={losses} onChange={setLosses} />
         </>
       )}
     </Confirm>

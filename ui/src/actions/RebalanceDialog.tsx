@@ -1,23 +1,19 @@
 import { useState } from "preact/hooks";
 import { Checkbox } from "../components/Checkbox";
 import { Field } from "../components/Field";
-import { requireLossless } from "./change";
+import { accepting, type AcceptedLosses } from "./change";
 import { Confirm } from "./Confirm";
 import { KindField } from "./KindField";
-import { LosslessCheckbox } from "./Losses";
+import { LossChoice } from "./Losses";
 import { rebalance } from "./placement";
 
 export function RebalanceDialog() {
   const [by, setBy] = useState("count");
   const [kind, setKind] = useState("");
   const [movesNew, setMovesNew] = useState(false);
-  const [isLossless, setLossless] = useState(false);
+  const [losses, setLosses] = useState<AcceptedLosses>("minor");
   return (
-    <Confirm
-      verb="Rebalance"
-      subject="the cluster"
-      change={requireLossless(rebalance(by, kind, movesNew), isLossless)}
-    >
+    <Confirm verb="Rebalance" subject="the cluster" change={accepting(rebalance(by, kind, movesNew), losses)}>
       <Field label="By">
         <select value={by} onChange={(event) => setBy(event.currentTarget.value)}>
           <option value="count">Count of actors and grains</option>
@@ -28,7 +24,7 @@ export function RebalanceDialog() {
       <Checkbox checked={movesNew} onChange={setMovesNew}>
         Also actors that have started or moved in the last minute
       </Checkbox>
-      <LosslessCheckbox checked={isLossless} onChange={setLossless} />
+      <LossChoice value={losses} onChange={setLosses} />
     </Confirm>
   );
 }

@@ -19,14 +19,14 @@ export interface Change {
 export const optionsOf = ({ method, query, body = {}, refusesKey }: Change) =>
   method === "DELETE" ? { method, query } : { method: method ?? ("POST" as const), query, body, refusesKey };
 
-/** Adds `requireLossless` to a drain, a move or a rebalance. */
-export function requireLossless(change: Change, isRequired: boolean): Change {
-  if (!isRequired) return change;
-  return {
-    ...change,
-    body: { ...change.body, requireLossless: true },
-    command: [...change.command, "--require-lossless"],
-  };
+/** What a drain, a move or a rebalance may lose. By default, that is no state and no child. */
+export type AcceptedLosses = "none" | "minor" | "all";
+
+export function accepting(change: Change, losses: AcceptedLosses): Change {
+  if (losses === "minor") return change;
+  const [field, word] =
+    losses === "all" ? ["acceptLosses", "--accept-losses"] : ["requireLossless", "--require-lossless"];
+  return { ...change, body: { ...change.body, [field]: true }, command: [...change.command, word] };
 }
 
 /** Only a drain can be forced. */

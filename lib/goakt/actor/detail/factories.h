@@ -117,6 +117,13 @@ ActorFactoryPtr make_factory(const Args&... args) {
   }
 }
 
+// What the class of an actor shows about its state.
+struct StateTraits {
+  bool may_save_snapshot = false;  // it overrides save_snapshot
+  bool is_stateless = false;       // it says so
+  bool has_no_data = false;        // it has no data members
+};
+
 // Describes an actor that is about to be spawned: its C++ object, its message handlers and its
 // class.
 struct ActorSpec {
@@ -125,9 +132,9 @@ struct ActorSpec {
   const std::type_info* type = nullptr;
   std::string_view class_name;
   std::string_view kind;  // by default, the one of which the class is registered, else the class
-  ActorFactoryPtr factory{};       // null if a restart cannot or must not create the object again
-  bool starts_async = false;       // the class overrides pre_start_async
-  bool may_save_snapshot = false;  // the class overrides save_snapshot
+  ActorFactoryPtr factory{};  // null if a restart cannot or must not create the object again
+  bool starts_async = false;  // the class overrides pre_start_async
+  StateTraits state{};
   std::optional<DurableKind> durable{};  // only of a grain
   const Exposure* exposure = nullptr;
   // Set by the cluster: for a singleton, and for an actor that moves here from another node.
@@ -138,6 +145,11 @@ struct ActorSpec {
 template <class A>
 concept InheritsSaveSnapshot =
     std::same_as<decltype(&A::save_snapshot), decltype(&Actor::save_snapshot)>;
+
+template <class A>
+concept SaysStateless = requires {
+  requires A::is_stateless;
+};
 
 // Returns a spec without the object and its factory. The return type is deduced so that the
 // assertion is checked at the call: after an error in the caller, GCC 16 would not get to it.
@@ -151,7 +163,7 @@ auto spec_of_class() {
   spec.type = &typeid(A);
   spec.class_name = kName;
   spec.starts_async = overrides_pre_start_async<A>();
-  spec.may_save_snapshot = !InheritsSaveSnapshot<A>;
+  spec.state = {!InheritsSaveSnapshot<A>, SaysStateless<A>, sizeof(A) == sizeof(Actor)};
   spec.durable = durable_kind_of<A>();
   spec.exposure = exposure_of_class<A>();
   return spec;

@@ -42,6 +42,9 @@ constexpr void check_actor_members() {
   GOAKT_CHECK_HOOK(Status, post_stop, (Context&));
   GOAKT_CHECK_HOOK(std::optional<std::string>, save_snapshot, () const);
   GOAKT_CHECK_HOOK(Status, restore_snapshot, (std::string_view));
+  static_assert(
+      requires { requires std::same_as<decltype(&A::is_stateless), const bool*>; },
+      "`is_stateless` must be public, and have the form static constexpr bool is_stateless = true");
   if constexpr (std::is_base_of_v<DurableActor, A>) {
     using State = typename A::DurableState;
     GOAKT_CHECK_HOOK(Result<State>, upgrade, (std::string_view, std::string_view));

@@ -39,6 +39,20 @@ bool GrainAccess::is_durable(std::string_view kind) const {
   return found != nullptr && found->durable;
 }
 
+StateInMove GrainAccess::state_in_move(std::string_view kind) const {
+  const GrainKind* const found = grains_.find_kind(kind);
+  if (found == nullptr) return StateInMove::lost;
+  if (found->durable) return StateInMove::saved;
+  const GrainOptions& options = found->factory.options;
+  const internal::KindInfo& info = *found->info;
+  if (info.state.is_stateless ||
+      (info.state.has_no_data && !options.actor.stashing && !info.has_changed_behaviour))
+    return StateInMove::none;
+  const bool is_kept_active = options.deactivate_after.count() == 0 || options.timers_keep_alive;
+  return is_kept_active && options.rebalancing != Rebalancing::always ? StateInMove::lost
+                                                                      : StateInMove::transient;
+}
+
 std::optional<std::vector<std::string_view>> GrainAccess::handled_types(
     std::string_view kind) const {
   const Behaviour& behaviour = *grains_.find_kind(kind)->behaviour;

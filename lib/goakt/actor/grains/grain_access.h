@@ -3,6 +3,7 @@
 #include "goakt/actor/grain.h"
 #include "goakt/actor/grains/grain_directory.h"
 #include "goakt/actor/message/envelope.h"
+#include "goakt/actor/message/state_in_move.h"
 #include "goakt/actor/pid.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
@@ -52,6 +53,8 @@ class GOAKT_INTERNAL_API GrainAccess {
   const GrainOptions* options_of(std::string_view kind) const;
   // Returns true if this node has the kind, and its class is durable.
   bool is_durable(std::string_view kind) const;
+  // Returns StateInMove::lost if this node does not have the kind.
+  StateInMove state_in_move(std::string_view kind) const;
   // Returns the names of the types that a kind of this node handles, or nothing if it may take any.
   std::optional<std::vector<std::string_view>> handled_types(std::string_view kind) const;
   // Applies `exposes` and `authorize`, if this node has the kind. Error: permission_denied.

@@ -141,8 +141,8 @@ Status Grains::add_kind(GrainFactory factory) {
   owned_kinds_.reset(new GrainKind{std::move(factory), std::move(of_cells), parent,
                                    std::move(activators), std::move(owned_kinds_)});
   const ActorSpec example = owned_kinds_->factory.make();
-  KindInfo& info =
-      system_.kind(*example.type, example.class_name, owned_kinds_->factory.kind, example.exposure);
+  KindInfo& info = system_.kind(*example.type, example.class_name, owned_kinds_->factory.kind,
+                                example.exposure, example.state);
   info.grain = owned_kinds_.get();
   info.grain_options = &owned_kinds_->factory.options;
   owned_kinds_->info = &info;

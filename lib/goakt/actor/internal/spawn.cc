@@ -221,8 +221,7 @@ Cell& make_cell(System& system, SpawnRequest& request) {
   cell.actor = request.spec.object.release();
   cell.factory = request.spec.factory.release();
   const ActorSpec& spec = request.spec;
-  cell.kind =
-      &system.kind(*spec.type, spec.class_name, spec.kind, spec.exposure, spec.may_save_snapshot);
+  cell.kind = &system.kind(*spec.type, spec.class_name, spec.kind, spec.exposure, spec.state);
   cell.spawn_sequence = system.spawn_sequence.fetch_add(1, std::memory_order_relaxed);
   apply_options(cell, request);
   cell.control.store(nullptr, std::memory_order_relaxed);

@@ -280,6 +280,7 @@ void begin_start(Cell& cell) {
   if (cell.factory != nullptr) delete std::exchange(cell.actor, nullptr);
   if (x.original != nullptr) cell.behaviour = x.original;
   x.behaviours.clear();
+  x.has_other_behaviour.store(false, std::memory_order_relaxed);
   StartTries tries;
   tries.after_move = x.arrival;
   if (cell.has(kSingleton)) tries.round_delay = kSingletonStartInterval;

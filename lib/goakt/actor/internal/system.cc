@@ -119,8 +119,7 @@ System::~System() {
 }
 
 KindInfo& System::kind(const std::type_info& type, std::string_view class_name,
-                       std::string_view kind_name, const Exposure* exposure,
-                       bool may_save_snapshot) {
+                       std::string_view kind_name, const Exposure* exposure, StateTraits traits) {
   // Most spawns of a thread use the same kind, whose name is a literal or that of a registration:
   // remember the last one. The key contains the id of the pool, not the address of the system,
   // which a later system may have, too.
@@ -148,7 +147,7 @@ KindInfo& System::kind(const std::type_info& type, std::string_view class_name,
     info->name = kind_name;
     info->type = &type;
     info->exposure = exposure;
-    info->may_save_snapshot = may_save_snapshot;
+    info->state = traits;
   }
   last_key = key;
   last = info.get();

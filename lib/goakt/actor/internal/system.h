@@ -60,13 +60,14 @@ struct KindInfo {
   std::string name;
   const std::type_info* type = nullptr;  // the class of its actors
   const Exposure* exposure = nullptr;    // of that class
-  bool may_save_snapshot = false;        // see ActorSpec
+  StateTraits state;                     // of that class
   std::atomic<std::int64_t> actors{0};
 
   // For its cells with the flag kGrain. The first is opaque to the core.
   const GrainKind* grain = nullptr;
   const GrainOptions* grain_options = nullptr;
   std::atomic<std::uint64_t> failed_activations{0};
+  std::atomic<bool> has_changed_behaviour{false};  // any of the grains, at any time
 
   // Sums of the actors that have stopped.
   std::atomic<std::uint64_t> processed{0};
@@ -175,7 +176,7 @@ class System {
 
   // Returns the kind of the actors of that class. `name` may be empty, see ActorSpec::kind.
   KindInfo& kind(const std::type_info& type, std::string_view class_name, std::string_view name,
-                 const Exposure* exposure, bool may_save_snapshot = false);
+                 const Exposure* exposure, StateTraits traits = {});
   // The first name of a class counts.
   void name_kind(const std::type_info& type, std::string_view name);
   std::vector<KindMetric> kind_metrics();

@@ -1,6 +1,7 @@
 #include "goakt/actor/ports/tree_inventory.h"
 
 #include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
 
 #include <cstddef>
@@ -12,6 +13,19 @@ bool internal::moves_with_parent(const Cell& child) {
   return !child.has(kSystemActor | kInternal);
 }
 
+bool internal::is_stateless(const Cell& cell) {
+  const StateTraits& traits = cell.kind->state;
+  if (traits.is_stateless || !traits.has_no_data) return traits.is_stateless;
+  const CellExtension* const x = extension_or_null(cell);
+  return x == nullptr || (!x->has_other_behaviour.load(std::memory_order_relaxed) &&
+                          x->stash_size.load(std::memory_order_relaxed) == 0);
+}
+
+StateInMove internal::state_in_move(const Cell& cell) {
+  if (cell.kind->state.may_save_snapshot) return StateInMove::saved;
+  return is_stateless(cell) ? StateInMove::none : StateInMove::lost;
+}
+
 std::vector<TreeMember> inventory_of(const Pid& actor) {
   std::vector<TreeMember> members;
   std::vector<Pid> handles;
@@ -21,8 +35,10 @@ std::vector<TreeMember> inventory_of(const Pid& actor) {
     const internal::Cell& cell = *internal::PidAccess::cell(pid);
     system.cells.unless_reused(cell, internal::PidAccess::generation(pid), [&] {
       if (!cell.is(internal::PidAccess::generation(pid))) return;
+      const internal::CellExtension* const x = internal::extension_or_null(cell);
       members.push_back({prefix + std::string(cell.name()), cell.kind->name,
-                         cell.has(internal::kFromOutside), cell.kind->may_save_snapshot});
+                         cell.has(internal::kFromOutside), internal::state_in_move(cell),
+                         x == nullptr ? std::string() : x->role});
       handles.push_back(pid);
     });
   };

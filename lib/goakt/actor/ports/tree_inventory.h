@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/message/state_in_move.h"
 #include "goakt/actor/pid.h"
 #include "goakt/base/export.h"
 
@@ -16,8 +17,9 @@ struct TreeMember {
   std::string kind;
   // It is a child that the runtime starts again after a move, unlike one that its parent spawns.
   bool is_from_outside = false;
-  // Its class overrides save_snapshot. Whether that returns a snapshot is certain only at the move.
-  bool may_save_snapshot = false;
+  StateInMove state = StateInMove::lost;
+  // The role that its node must have, or an empty text.
+  std::string role = {};
 };
 
 // Returns an actor of this node and then its descendants, level by level, or nothing
@@ -30,6 +32,12 @@ struct Cell;
 
 // Returns false for a child that belongs to the runtime.
 bool moves_with_parent(const Cell& child);
+
+// Returns true if the actor loses nothing by starting anew without a snapshot. Like the next
+// function, it is thread-safe while the cell is not reused.
+bool is_stateless(const Cell& cell);
+
+StateInMove state_in_move(const Cell& cell);
 
 }  // namespace internal
 

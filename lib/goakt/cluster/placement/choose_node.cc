@@ -190,6 +190,10 @@ class NodeChooser {
     if (!require("the node lacks the role that the application requires", has_required_role))
       return refuse("no target has the kind " + kind +
                     (actor_.role.empty() ? " and its role" : " and the role " + actor_.role));
+    for (const std::string& role : actor_.roles_of_descendants)
+      if (!require("the node lacks the role " + role + ", which a descendant requires",
+                   [&](const Host& host) { return has_role(host.node.roles, role); }))
+        return refuse("no suitable target has the role " + role + ", which a descendant requires");
     if (!actor_.is_grain) return true;
 
     const std::size_t of_any_age = choice_.preferred;
@@ -347,7 +351,7 @@ class NodeChooser {
       return pick_first("the hash of its name", "the hash of its name chooses another node");
     }
     const auto next_load = [&](std::size_t i) {
-      return load_with(hosts_[i], hosts_[i].actors + 1);
+      return load_with(hosts_[i], hosts_[i].actors + actor_.size);
     };
     pick(std::ranges::min(left(), {}, next_load),
          has_outdated ? "the lowest count of the newest version" : "the lowest count");

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/message/state_in_move.h"
 #include "goakt/base/export.h"
 #include "goakt/base/problem/problem.h"
 #include "goakt/cluster/placement/host.h"
@@ -39,6 +40,13 @@ struct PlacedActor {
   bool is_eager = false;
   // For plans, unless `is_relocatable`. A literal.
   std::string_view stays_because = "it is not relocatable";
+
+  // -- Of an actor, these are set by add_tree().
+  // That of an actor is `lost` if that of a descendant is.
+  StateInMove state = StateInMove::transient;
+  // The number of actors in its tree.
+  std::uint64_t size = 1;
+  std::set<std::string> roles_of_descendants = {};
 };
 
 // Whether a host can be chosen against a preference of the operators.
@@ -97,7 +105,8 @@ struct NodeChoice {
 // Decides where an actor or a grain may run, and chooses its node. All spawns, activations,
 // failovers, drains, moves and rebalances use it. `hosts` begin with the oldest. Pure.
 //
-// 1. Constraints: the host responds, is in service, has the kind and the role, supports the actor's
+// 1. Constraints: the host responds, is in service, has the kind and the roles of the tree,
+// supports the actor's
 //    options, and is not its node. It is not too old for a grain: it meets `newer_than`, and no
 //    newer host has a handler that it lacks. A cordoned host takes a live move only if the actor
 //    cannot stay (UseExcluded::if_no_other).

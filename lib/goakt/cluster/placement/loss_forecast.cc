@@ -38,9 +38,9 @@ LossItems losses_of_actor(const PlannedMove& move, const Inventory& inventory,
   const Host& target = *find_in_inventory(inventory, move.to);
   const std::string no_snapshot = "it saves no snapshot";
   LossItems items;
-  if (!tree.may_save_snapshot)
+  if (tree.state == StateInMove::lost)
     items.push_back({LossKind::state, move.name, no_snapshot});
-  else if (!target.abilities.moves_actors)
+  else if (tree.state == StateInMove::saved && !target.abilities.moves_actors)
     items.push_back({LossKind::state, move.name, target.name + " cannot take snapshots"});
   if (!target.abilities.moves_actors) {
     add_sample(LossKind::child, tree.descendants, target.name + " cannot take children", items);
@@ -54,34 +54,51 @@ LossItems losses_of_actor(const PlannedMove& move, const Inventory& inventory,
   return items;
 }
 
-// PlacedActor::is_durable is only an assumption if the member that plans lacks the kind.
-LossItems losses_of_grain(const PlacedActor& grain, const Inventory& inventory) {
+// PlacedActor::state is only an assumption if the member that plans lacks the kind.
+StateInMove state_of_grain(const PlacedActor& grain, const Inventory& inventory) {
   const Host* const source = find_in_inventory(inventory, grain.node);
   const bool is_durable = source != nullptr && source->status.has_grain_kind(grain.kind)
                               ? std::ranges::count(source->status.durable_kinds, grain.kind) != 0
                               : grain.is_durable;
-  if (is_durable) return {};
-  return {{LossKind::grains, grain.kind}};
+  if (is_durable) return StateInMove::saved;
+  return grain.state == StateInMove::saved ? StateInMove::lost : grain.state;
 }
 
-// Adds the loss of an actor that does not move, and its descendants.
-void add_stopped(const LossReport::Item& actor, const Inventory& inventory, LossReport& losses) {
-  LossItems items = {actor};
-  if (const auto tree = inventory.trees.find(actor.name); tree != inventory.trees.end())
-    add_sample(LossKind::stopped, tree->second.descendants, "its parent does not move", items);
-  for (const LossReport::Item& item : items) losses.add(item);
+LossItems losses_of_grains(const std::string& kind, std::uint64_t count, StateInMove state) {
+  if (state == StateInMove::saved || state == StateInMove::none) return {};
+  return {{LossKind::grains, kind, {}, count}};
+}
+
+void add_to_plan(const LossItems& items, Plan& plan) {
+  for (const LossReport::Item& item : items) {
+    plan.losses.add(item);
+    if (item.kind == LossKind::state || item.kind == LossKind::child)
+      plan.needing_consent.add(item);
+  }
+}
+
+// Returns the loss of an actor that does not move, and of its descendants.
+LossItems losses_at_stop(const LossReport::Item& actor, const Inventory& inventory) {
+  const auto tree = inventory.trees.find(actor.name);
+  if (tree == inventory.trees.end()) return {actor};
+  LossItems items;
+  if (actor.kind != LossKind::state || tree->second.state != StateInMove::none)
+    items.push_back(actor);
+  add_sample(LossKind::stopped, tree->second.descendants, "its parent does not move", items);
+  return items;
 }
 
 }  // namespace
 
-void add_transferred(const GrainTransfer& transfer, std::uint64_t count, LossReport& losses) {
-  const std::string& kind = transfer.request.kind;
-  add_deactivated({kind, count, std::ranges::count(transfer.from.durable_kinds, kind) != 0},
-                  losses);
+void add_deactivated(const std::string& kind, std::uint64_t count, StateInMove state,
+                     LossReport& losses) {
+  for (const LossReport::Item& item : losses_of_grains(kind, count, state)) losses.add(item);
 }
 
-void add_deactivated(const wire::GrainLoad& load, LossReport& losses) {
-  if (!load.is_durable) losses.add(LossReport::Item{LossKind::grains, load.kind, {}, load.active});
+void forecast_deactivated(const std::string& kind, std::uint64_t count, StateInMove state,
+                          Plan& plan) {
+  add_deactivated(kind, count, state, plan.losses);
+  if (state == StateInMove::lost) add_deactivated(kind, count, state, plan.needing_consent);
 }
 
 void forecast_losses(Plan& plan, const Inventory& inventory, bool is_drain) {
@@ -91,33 +108,33 @@ void forecast_losses(Plan& plan, const Inventory& inventory, bool is_drain) {
 
   for (PlannedMove& move : plan.moves) {
     const auto grain = grains.find(move.name);
-    const LossItems items = grain != grains.end()
-                                ? losses_of_grain(*grain->second, inventory)
-                                : losses_of_actor(move, inventory, plan.descendants);
-    for (const LossReport::Item& item : items) {
-      plan.losses.add(item);
-      if (item.kind != LossKind::state && item.kind != LossKind::child)
-        move.unreported.push_back(item);
+    if (grain == grains.end()) {
+      add_to_plan(losses_of_actor(move, inventory, plan.descendants), plan);
+      continue;
     }
+    const StateInMove state = state_of_grain(*grain->second, inventory);
+    forecast_deactivated(grain->second->kind, 1, state, plan);
+    move.unreported = losses_of_grains(grain->second->kind, 1, state);
   }
   for (const Deactivation& step : plan.deactivations)
-    add_deactivated({step.kind, step.count, step.is_durable}, plan.losses);
+    forecast_deactivated(step.kind, step.count, step.state, plan);
   for (const GrainTransfer& transfer : plan.transfers)
-    add_transferred(transfer, transfer.request.count, plan.losses);
+    forecast_deactivated(transfer.request.kind, transfer.request.count, transfer.state, plan);
   if (!is_drain) return;
   for (const auto* list : {&plan.staying, &plan.blocked}) {
     for (const PlannedMove& move : *list) {
       if (const auto grain = grains.find(move.name); grain != grains.end())
-        for (const auto& item : losses_of_grain(*grain->second, inventory)) plan.losses.add(item);
+        add_deactivated(grain->second->kind, 1, state_of_grain(*grain->second, inventory),
+                        plan.losses);
       else if (move.problem == Problem::singleton_not_movable)
         plan.losses.add(LossReport::Item{LossKind::unknown, move.name, move.reason});
       else
-        add_stopped({LossKind::stopped, move.name, move.reason}, inventory, plan.losses);
+        add_to_plan(losses_at_stop({LossKind::stopped, move.name, move.reason}, inventory), plan);
     }
   }
 }
 
-void add_losses_at_stop(const Inventory& inventory, LossReport& losses) {
+void forecast_stop(Plan& plan, const Inventory& inventory) {
   for (const PlacedActor& actor : inventory.actors) {
     const LossReport::Item own =
         actor.is_relocatable
@@ -126,7 +143,13 @@ void add_losses_at_stop(const Inventory& inventory, LossReport& losses) {
             : LossReport::Item{LossKind::stopped, actor.name, std::string(actor.stays_because)};
     add_to_plan(losses_at_stop(own, inventory), plan);
   }
-  for (const wire::GrainLoad& load : inventory.own_grains) add_deactivated(load, losses);
+  for (const wire::GrainLoad& load : inventory.own_grains)
+    forecast_deactivated(load.kind, load.active, load.state, plan);
+}
+
+Status check_losses(const Plan& plan, AcceptedLosses accepted) {
+  if (accepted == AcceptedLosses::all) return {};
+  return (accepted == AcceptedLosses::none ? plan.losses : plan.needing_consent).check_lossless();
 }
 
 }  // namespace goakt::cluster

@@ -4,22 +4,29 @@
 #include "goakt/cluster/placement/loss_report.h"
 #include "goakt/cluster/placement/planner.h"
 
+#include <cstdint>
+#include <string>
+
 // Says what a plan would lose (docs/internals/moves.md#one-planner). Pure.
 
 namespace goakt::cluster {
 
-// Sets Plan::losses, Plan::descendants and each PlannedMove::unreported. For a drain, the actors
-// that do not move are losses too, because their node is about to stop.
+// Sets the losses of the plan, Plan::descendants and each PlannedMove::unreported. For a drain, the
+// actors that do not move are losses too, because their node is about to stop.
 GOAKT_INTERNAL_API void forecast_losses(Plan& plan, const Inventory& inventory, bool is_drain);
 
 // Adds what the member that plans would lose if it stopped with all of its inventory.
-GOAKT_INTERNAL_API void add_losses_at_stop(const Inventory& inventory, LossReport& losses);
+GOAKT_INTERNAL_API void forecast_stop(Plan& plan, const Inventory& inventory);
 
-// Adds the state of `count` grains of that transfer, unless they are durable.
-GOAKT_INTERNAL_API void add_transferred(const GrainTransfer& transfer, std::uint64_t count,
-                                        LossReport& losses);
+// Fails with invalid_argument, and names the losses, if the plan has some that are not accepted.
+GOAKT_INTERNAL_API Status check_losses(const Plan& plan, AcceptedLosses accepted);
 
-// Adds the state of the active grains, unless they are durable.
-GOAKT_INTERNAL_API void add_deactivated(const wire::GrainLoad& load, LossReport& losses);
+// Adds the state of `count` grains of that kind, if a deactivation loses any.
+GOAKT_INTERNAL_API void add_deactivated(const std::string& kind, std::uint64_t count,
+                                        StateInMove state, LossReport& losses);
+
+// The same for the losses of a plan.
+GOAKT_INTERNAL_API void forecast_deactivated(const std::string& kind, std::uint64_t count,
+                                             StateInMove state, Plan& plan);
 
 }  // namespace goakt::cluster

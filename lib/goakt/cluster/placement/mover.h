@@ -31,6 +31,8 @@ struct MoveOptions {
   std::function<bool()> is_cancelled = [] { return false; };
   // See wire::TakeOver.
   bool overrides_cordon = false;
+  // Without it, a tree that would lose state or a child stays.
+  bool accepts_losses = false;
   // An actor whose tree would have a Loss stays, and nothing of the tree is stopped. What the
   // target loses when it starts the descendants is known too late for that, and is only reported.
   bool requires_lossless = false;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/message/state_in_move.h"
 #include "goakt/base/problem/problem.h"
 #include "goakt/cluster/members/member_status.h"
 #include "goakt/cluster/placement/loss_report.h"
@@ -47,6 +48,16 @@ constexpr std::string_view to_string(StayReason reason) {
   return kWords[static_cast<std::uint8_t>(reason)];
 }
 
+// What a change may lose.
+enum class AcceptedLosses : std::uint8_t {
+  // The operator has said --require-lossless.
+  none,
+  // All except those of Plan::needing_consent.
+  minor,
+  // The operator has said --accept-losses, or the process ends.
+  all,
+};
+
 // One step of a Plan that concerns a single named actor or grain, with its current member and its
 // target member.
 struct PlannedMove {
@@ -62,7 +73,7 @@ struct PlannedMove {
   StayReason stay = StayReason::none;
   // The target was chosen despite its cordon. One that is cordoned later refuses the move.
   bool overrides_cordon = false;
-  // The losses of the move that its MoveResult will not name.
+  // The losses of a grain, whose MoveResult does not name them.
   std::vector<LossReport::Item> unreported = {};
 };
 
@@ -74,6 +85,7 @@ struct GrainTransfer {
   wire::HandOverGrains request;
   // Why they move, or why not; for people.
   std::string reason = {};
+  StateInMove state = StateInMove::saved;
 };
 
 // A step of a Plan that deactivates all grains of one kind on this node. It has no target member,
@@ -82,7 +94,7 @@ struct Deactivation {
   std::string kind;
   std::uint64_t count = 0;
   std::string reason = {};
-  bool is_durable = true;
+  StateInMove state = StateInMove::saved;
 };
 
 // A list of steps that change where actors and grains run, as in a drain or a rebalance. It says
@@ -105,6 +117,8 @@ struct Plan {
 
   // -- Set by forecast_losses().
   LossReport losses = {};
+  // Those of them that need the consent of an operator.
+  LossReport needing_consent = {};
   // The number of those that move with the actors of `moves`.
   std::uint64_t descendants = 0;
 };

@@ -17,7 +17,7 @@ PlannedMove assign(const PlacedActor& actor, NodeChoice choice, std::vector<Host
   Host& target = hosts[choice.best];
   GOAKT_ASSERT(target.responds);
   GOAKT_ASSERT(actor.node.empty() || target.id != actor.node);
-  ++target.actors;
+  target.actors += actor.size;
   return {.name = actor.name,
           .from = actor.node,
           .to = target.id,
@@ -56,7 +56,7 @@ void plan_deactivations(const Vacate& wish, const PlacementRules& rules, const I
         .kind = load.kind, .node = wish.member, .is_grain = true, .is_durable = true};
     if (!wish.needs_database ||
         !choose_node(grain, hosts, rules, {UseExcluded::if_no_other}).eligible.empty())
-      plan.deactivations.push_back({load.kind, load.active, wish.reason, load.is_durable});
+      plan.deactivations.push_back({load.kind, load.active, wish.reason, load.state});
   }
 }
 
@@ -141,6 +141,13 @@ void assert_well_formed(const Plan& plan) {
 
 }  // namespace
 
+void add_tree(PlacedActor& actor, const wire::TreeSummary& tree) {
+  actor.state = tree.without_snapshot.count != 0 ? StateInMove::lost : tree.state;
+  actor.size = 1 + tree.descendants.count;
+  actor.roles_of_descendants = tree.roles;
+  actor.roles_of_descendants.erase(actor.role);
+}
+
 Plan plan(const Wishes& wishes, const PlacementRules& rules, const Inventory& inventory) {
   Plan result;
   std::vector<Host> hosts = inventory.hosts;
@@ -151,7 +158,7 @@ Plan plan(const Wishes& wishes, const PlacementRules& rules, const Inventory& in
     return !is_active(host) || (wishes.vacate && host.id == wishes.vacate->member);
   });
   if (wishes.balance) {
-    balance_actors(wishes.balance->options, rules, inventory, hosts, result);
+    balance_actors(*wishes.balance, rules, inventory, hosts, result);
     balance_grains(*wishes.balance, rules, hosts, result);
   }
   if (wishes.shed) shed_work(*wishes.shed, rules, inventory, hosts, result);

@@ -52,6 +52,8 @@ struct Balance {
   RebalanceOptions options = {};
   // Fewer grains move only if some run against a preference.
   std::uint64_t min_grains = 1;
+  // No operator is asked, so what would lose its state stays.
+  bool is_automatic = false;
 
   bool operator==(const Balance&) const = default;
 };
@@ -92,9 +94,12 @@ struct Inventory {
   std::set<std::string> exempt = {};
   // The names of the actors that run in the Vacate::successor.
   std::set<std::string> taken = {};
-  // By the name of the actor, for forecast_losses(). One that is missing is unknown.
+  // By the name of the actor; see add_tree(). One that is missing is unknown.
   std::map<std::string, wire::TreeSummary> trees = {};
 };
+
+// Makes the actor stand for its whole tree: for the size, the roles and the state of its members.
+GOAKT_INTERNAL_API void add_tree(PlacedActor& actor, const wire::TreeSummary& tree);
 
 // Returns the steps that fulfil the wishes, with targets from choose_node(). Pure, so work that was
 // interrupted continues with a new plan, on any member.

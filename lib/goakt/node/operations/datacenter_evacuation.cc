@@ -337,8 +337,8 @@ OrProblem<EvacuationPlan> plan_datacenter_evacuation(const LocalNode& node,
   if (!actors) return problem(actors.error());
   plan.actors = *std::move(actors);
   for (const wire::GrainLoad& load : *grains) {
-    cluster::add_deactivated(load, plan.lost_grains);
-    cluster::add_deactivated(load, plan.actors.losses);
+    cluster::add_deactivated(load.kind, load.active, load.state, plan.lost_grains);
+    cluster::forecast_deactivated(load.kind, load.active, load.state, plan.actors);
   }
   if (!plan.actors.blocked.empty()) {
     const cluster::PlannedMove& first = plan.actors.blocked.front();
@@ -374,10 +374,10 @@ Status evacuate_datacenter(Operation& operation, const LocalNode& node, const Ev
   if (!plan.store.empty()) operation.add_result({{"store", plan.store}});
 
   // Only now, because actors may need the store when they start.
-  return coro::block_on([&] {
-    return run_moves(operation, placement_of(node), emigration_job(node, plan.successor),
-                     {.losses = &losses});
-  });
+  cluster::MoveJob job = emigration_job(node, plan.successor);
+  job.limits.accepted = plan.accepted;
+  return coro::block_on(
+      [&] { return run_moves(operation, placement_of(node), job, {.losses = &losses}); });
 }
 
 }  // namespace goakt::operations

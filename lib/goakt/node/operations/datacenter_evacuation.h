@@ -32,6 +32,8 @@ struct EvacuationPlan {
   // Those of the grains that are not durable.
   cluster::LossReport lost_grains = {};
   std::vector<std::string> warnings = {};
+  // For the moves. The caller checks the losses of the plan.
+  cluster::AcceptedLosses accepted = cluster::AcceptedLosses::minor;
 };
 
 // Asks the members of both datacenters, and changes nothing. Refuses a successor that could not do

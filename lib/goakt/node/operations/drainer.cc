@@ -29,6 +29,7 @@
 
 namespace goakt::operations {
 
+using cluster::AcceptedLosses;
 using cluster::NodeState;
 
 namespace {
@@ -88,6 +89,14 @@ coro::Task<Status> deliver_tells(Operation& operation, const Dependencies& deps,
       Error(ErrorCode::request_timeout, "the actors have moved, but " + std::to_string(left) +
                                             " tells would be lost if the node stopped now")
           .with_hint("drain the node again; goaktctl cluster check names full mailboxes"));
+}
+
+// Returns true if a plan or a move was refused because of its losses.
+bool has_refused_loss(const OperationStatus& status, const Status& ended) {
+  return (!ended && ended.error().is(ErrorCode::invalid_argument)) ||
+         std::ranges::any_of(status.failures, [](const OperationFailure& failure) {
+           return failure.code == problem_of(ErrorCode::invalid_argument);
+         });
 }
 
 // The function is the application's, and an exception in a coroutine would end the process.
@@ -156,13 +165,15 @@ std::size_t Drainer::count_movable_actors() const {
       std::ranges::count_if(local_actors(), &cluster::PlacedActor::is_relocatable));
 }
 
-void Drainer::add_losses_at_stop(cluster::LossReport& losses) const {
+cluster::Plan Drainer::forecast_stop(cluster::LossReport earlier) const {
   cluster::Inventory inventory{.actors = local_actors(),
                                .own_grains = deps_.placement.own_grains()};
   const LocalActors actors(deps_.system);
   for (const cluster::PlacedActor& actor : inventory.actors)
     inventory.trees.emplace(actor.name, remote::summarize_tree(actors.find({}, actor.name)));
-  cluster::add_losses_at_stop(inventory, losses);
+  cluster::Plan plan{.losses = std::move(earlier)};
+  cluster::forecast_stop(plan, inventory);
+  return plan;
 }
 
 cluster::MoveJob Drainer::job_for(const DrainRequest& request) const {
@@ -181,7 +192,7 @@ cluster::MoveJob Drainer::job_for(const DrainRequest& request) const {
           .take_inventory = take_inventory,
           .limits = request.limits,
           .is_drain = true,
-          .may_lose_children = request.is_forced && !request.limits.requires_lossless};
+          .may_lose_children = request.is_forced && request.limits.accepted == AcceptedLosses::all};
 }
 
 std::vector<cluster::PlacedActor> Drainer::moving_by_name(const DrainRequest& request) const {
@@ -213,9 +224,7 @@ coro::Task<Result<cluster::Plan>> Drainer::forecast(const DrainRequest& request)
     auto planning = cluster::make_plan(deps_.placement, job_for(request));
     co_return co_await planning;
   }
-  cluster::Plan plan;
-  add_losses_at_stop(plan.losses);
-  co_return std::move(plan);
+  co_return forecast_stop();
 }
 
 OrProblem<cluster::Plan> Drainer::plan(const DrainRequest& request) {
@@ -308,10 +317,11 @@ void Drainer::log_end(const Operation& operation, const Status& ended, std::uint
 
 coro::Task<Status> Drainer::run(Operation& operation, const DrainRequest& request) {
   const bool is_shutdown = is_shutting_down_;
-  const bool requires_lossless = request.limits.requires_lossless;
-  if (requires_lossless) {
+  const AcceptedLosses accepted = request.limits.accepted;
+  const bool requires_lossless = accepted == AcceptedLosses::none;
+  if (accepted != AcceptedLosses::all) {
     GOAKT_CO_TRY(const cluster::Plan planned, co_await forecast(request));
-    GOAKT_CO_CHECK(planned.losses.check_lossless());
+    GOAKT_CO_CHECK(cluster::check_losses(planned, accepted));
   }
   if (request.moves_actors) {
     const NodeState before = state_.get();
@@ -328,19 +338,20 @@ coro::Task<Status> Drainer::run(Operation& operation, const DrainRequest& reques
   if (request.moves_actors) ended = co_await drain(operation, request, losses);
   if (requires_lossless && ended && operation.status().failed == 0 && !operation.is_cancelled()) {
     // The code of this node may have spawned actors or activated grains since the last plan.
-    cluster::LossReport remaining;
-    add_losses_at_stop(remaining);
-    ended = remaining.check_lossless();
+    ended = forecast_stop().losses.check_lossless();
   }
   if (Json result; describe_ending_schedules(deps_.system, result) != 0)
     operation.add_result(std::move(result));
 
   const bool is_complete = ended && operation.status().failed == 0;
-  const bool leaves = request.leaves && (is_complete || (request.is_forced && !requires_lossless));
+  const bool may_abandon_actors =
+      request.is_forced && (accepted == AcceptedLosses::all ||
+                            (!requires_lossless && !has_refused_loss(operation.status(), ended)));
+  const bool leaves = request.leaves && (is_complete || may_abandon_actors);
   const bool is_committed = (is_complete || leaves) && operation.commit();
   // A shutdown stops the node whatever becomes of its drain.
   if ((is_committed && leaves) || is_shutdown) {
-    add_losses_at_stop(losses);
+    losses = forecast_stop(std::move(losses)).losses;
     report_losses(operation, losses);
   }
   if (!losses.empty())

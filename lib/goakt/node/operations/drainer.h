@@ -26,7 +26,7 @@ struct DrainRequest {
   // The node stops afterwards, so its singletons move even in a mixed cluster.
   bool leaves = false;
   // Skips the checks, ignores preferences that no target satisfies, and leaves even if actors
-  // remain. It does not override MoveLimits::requires_lossless.
+  // remain. It does not override MoveLimits::accepted.
   bool is_forced = false;
   // If false, a drain that does not succeed makes the node active again.
   bool keeps_cordoned = true;
@@ -48,8 +48,8 @@ class GOAKT_INTERNAL_API Drainer {
   // Checks the request, and returns what it would move. Further refusals: no_eligible_node,
   // kind_not_registered, and wrong_state for a pin.
   [[nodiscard]] OrProblem<cluster::Plan> plan(const DrainRequest& request);
-  // Starts the operation "node.drain", or "node.leave" if no actors move. If it must be lossless
-  // and its plan is not, it fails before it changes anything.
+  // Starts the operation "node.drain", or "node.leave" if no actors move. If its plan has
+  // losses that are not accepted, it fails before it changes anything.
   [[nodiscard]] OrProblem<OperationPtr> start(DrainRequest request);
 
   // Returns true if such an operation has decided that the node stops.
@@ -61,8 +61,8 @@ class GOAKT_INTERNAL_API Drainer {
   [[nodiscard]] OrProblem<void> check_no_drain() const;
   // Returns the number of the actors of this node that a drain would move.
   std::size_t count_movable_actors() const;
-  // Adds what would be lost if the node stopped now.
-  void add_losses_at_stop(cluster::LossReport& losses) const;
+  // Returns a plan without steps, which has the `earlier` losses and those of a stop at this time.
+  cluster::Plan forecast_stop(cluster::LossReport earlier = {}) const;
   // Cancels the drain that is running, without waiting for it.
   void cancel();
   // Refuses further requests, and ends the drain that is running.

@@ -177,7 +177,7 @@ void report_transfers(Operation& operation, const cluster::PlacementService& pla
   std::uint64_t all_moved = moved_by_name;
   Json transfers = Json::array();
   for (const auto& [transfer, moved, failure] : outcomes) {
-    const auto& [from, request, reason] = transfer;
+    const auto& [from, request, reason, state] = transfer;
     all_moved += moved;
     const std::string& name = request.names.empty() ? request.kind : request.names.front();
     if (failure) operation.item_failed({name, "grain", *failure, reason});
@@ -244,7 +244,7 @@ coro::Task<Status> run_moves(Operation& operation, cluster::PlacementService& pl
     if (outcome.kind == MoveOutcome::Kind::gone)
       for (const cluster::LossReport::Item& item : outcome.losses_if_gone) losses.add(item);
   report_losses(operation, losses);
-  if (ended && job.limits.requires_lossless && !losses.check_lossless())
+  if (ended && job.limits.accepted == cluster::AcceptedLosses::none && !losses.check_lossless())
     ended = fail(ErrorCode::invalid_argument,
                  "it had to be lossless, but may have lost " + losses.describe());
   if (ended) co_await await_failure_detection(operation, placement, outcomes);

@@ -37,7 +37,8 @@ coro::Task<bool> NodeShutdown::drain(const Cause& cause) {
     co_return false;
   }
   const cluster::MoveLimits limits{.grace = settings.get(config::kShutdownActorGrace),
-                                   .deadline = settings.get(config::kShutdownDrainTimeout)};
+                                   .deadline = settings.get(config::kShutdownDrainTimeout),
+                                   .accepted = cluster::AcceptedLosses::all};
   const bool drains = !skipped_.stop_requested();
   bool has_succeeded = false;
   if (drains) has_succeeded = co_await drainer_.drain_for_shutdown(cause, limits);

@@ -96,7 +96,9 @@ coro::Task<Result<cluster::Inventory>> take_cluster_inventory(
   }
   inventory.hosts = co_await deps.placement.query_targets();
   if (proposed != nullptr) assume_rules(rules, inventory.hosts);
-  // This sends all names to their members, which is worthwhile only if some would move.
+  auto describing = cluster::describe_actors(deps.placement, std::move(inventory));
+  GOAKT_CO_TRY(inventory, co_await describing);
+  // This sends all names to their members again, which is worthwhile only if some would move.
   const bool moves_actors = !cluster::plan(wishes, rules, inventory).moves.empty();
   if (moves_actors) {
     auto asking = deps.placement.find_exempt(
@@ -110,8 +112,10 @@ coro::Task<Result<cluster::Inventory>> take_cluster_inventory(
 }
 
 cluster::MoveJob balance_job(const Dependencies& deps, const RebalanceOptions& options,
-                             std::optional<TimePoint> settled_by = {}, std::stop_token stop = {}) {
-  const cluster::Wishes wishes{.balance = cluster::Balance{options}};
+                             std::optional<TimePoint> settled_by = {}, std::stop_token stop = {},
+                             bool is_automatic = false) {
+  const cluster::Wishes wishes{
+      .balance = cluster::Balance{.options = options, .is_automatic = is_automatic}};
   const auto take_inventory = [&deps, wishes, settled_by, stop](const cluster::MoveProgress&) {
     return take_cluster_inventory(deps, wishes, settled_by, stop);
   };
@@ -154,9 +158,11 @@ cluster::MoveJob shed_job(const Dependencies& deps, const RebalanceOptions& opti
 }
 
 // Returns the RebalanceOptions::max_moves of the claim. A successor has the default mode, so a
-// rebalance in any other mode leaves no moves, and tick() then starts no successor.
+// rebalance by work or a lossless one leaves no moves, and tick() then starts no successor.
 std::uint64_t moves_of_successor(RebalanceMode mode, std::uint64_t remaining) {
-  return mode.measure == RebalanceBy::count && !mode.requires_lossless ? remaining : 0;
+  return mode.measure == RebalanceBy::count && mode.accepted != cluster::AcceptedLosses::none
+             ? remaining
+             : 0;
 }
 
 }  // namespace
@@ -304,8 +310,8 @@ coro::Task<Status> Rebalancer::run(Operation& operation, const RebalanceOptions&
   cluster::MoveJob job = mode.measure == RebalanceBy::work
                              ? shed_job(deps_, options)
                              : balance_job(deps_, options, deps_.clock.now() + kMapSettleTimeout,
-                                           operation.stop_token());
-  job.limits.requires_lossless = mode.requires_lossless;
+                                           operation.stop_token(), /*is_automatic=*/!mode.accepted);
+  job.limits.accepted = mode.accepted.value_or(cluster::AcceptedLosses::minor);
   job.may_move = [&](std::uint64_t moves) {
     return renew_claim(moves_of_successor(mode, options.max_moves - moves));
   };

@@ -13,6 +13,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,13 +22,12 @@ namespace goakt::operations {
 // What a rebalance levels: with a cluster::Balance, or with one round of cluster::Shed.
 enum class RebalanceBy : std::uint8_t { count, work };
 
-// Two options of a rebalance: how load is measured, and whether an actor must stay where it is if a
-// move would lose something, such as its state. Only the member that runs the rebalance knows these
-// two options. The other options are stored in the cluster-wide record cluster::RebalanceClaim.
-// These two are not, because a node of release 3.0 would drop them when it rewrites that record.
+// The options of a rebalance that only the member that runs it knows. The default is that of one
+// which no operator attends: after a join, or in the place of a member that has failed.
 struct RebalanceMode {
   RebalanceBy measure = RebalanceBy::count;
-  bool requires_lossless = false;
+  // If it is empty, what would lose its state stays.
+  std::optional<cluster::AcceptedLosses> accepted = {};
 };
 
 // Runs rebalances, which move actors between members to even out their load. Only one rebalance
@@ -35,8 +35,8 @@ struct RebalanceMode {
 //
 // If the member that runs a rebalance fails or stops making progress, another member waits for
 // cluster::standby_delay(), and then continues the rebalance as a new operation, with the options
-// that are stored in the lock. The options in RebalanceMode are not stored there. If they differ
-// from their defaults, the other member therefore only releases the lock.
+// that are stored in the lock. The options in RebalanceMode are not stored there. So the other
+// member loses no state, and only releases the lock of a rebalance by work or of a lossless one.
 //
 // Thread-safe, except that tick() and stop() must run on the strand of the OperationRunner.
 class GOAKT_INTERNAL_API Rebalancer {

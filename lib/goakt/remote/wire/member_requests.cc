@@ -32,7 +32,8 @@ std::vector<GrainLoad> read_grain_loads(const goaktd::v1::GrainLoadsResponse& an
   std::vector<GrainLoad> loads;
   for (const auto& one : answer.loads())
     loads.push_back({one.kind(), one.active(), one.is_durable(), one.is_movable(),
-                     one.needs_consent(), one.is_placed_by_hash()});
+                     one.needs_consent(), one.is_placed_by_hash(),
+                     state_in_move_from(one.state())});
   return loads;
 }
 

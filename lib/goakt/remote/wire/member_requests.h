@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/message/moving_tree.h"
+#include "goakt/actor/message/state_in_move.h"
 #include "goakt/base/address.h"
 #include "goakt/base/export.h"
 #include "goakt/base/metrics/work_report.h"
@@ -78,6 +79,7 @@ struct GrainLoad {
   bool needs_consent = false;
   // By the options of the kind, which a policy can override.
   bool is_placed_by_hash = false;
+  StateInMove state = is_durable ? StateInMove::saved : StateInMove::transient;
 };
 
 // A request for the number of active grains of each kind on a goaktd.

@@ -1,7 +1,10 @@
 #pragma once
 
+#include "goakt/actor/message/state_in_move.h"
+
 #include <cstddef>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,15 +27,17 @@ struct TreeSummary {
     }
   };
 
-  // Of the top-level actor; see TreeMember::may_save_snapshot.
-  bool may_save_snapshot = true;
+  // Of the top-level actor.
+  StateInMove state = StateInMove::saved;
   Sample descendants = {};
-  // Those of them whose classes cannot save a snapshot.
+  // Those of them whose state is StateInMove::lost.
   Sample without_snapshot = {};
   // Those of them that only the code of their parents can spawn.
   Sample from_code = {};
   // Those of them that are beyond the limits of a tree in Descendant.
   Sample beyond_limits = {};
+  // The roles that the descendants require of their node.
+  std::set<std::string> roles = {};
 };
 
 }  // namespace goakt::wire

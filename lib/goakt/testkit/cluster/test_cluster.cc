@@ -158,6 +158,22 @@ std::size_t TestCluster::add_node(TestLine at) {
   return size() - 1;
 }
 
+namespace {
+
+cluster::AcceptedLosses losses_accepted_by(const TestDrainOptions& options) {
+  if (options.require_lossless) return cluster::AcceptedLosses::none;
+  return options.accept_losses ? cluster::AcceptedLosses::all : cluster::AcceptedLosses::minor;
+}
+
+std::vector<std::string> summaries_of_losses(const operations::Operation& operation) {
+  std::vector<std::string> losses;
+  if (const auto result = operation.status().result)
+    for (const Json& loss : result->items("losses")) losses.push_back(loss.text("summary"));
+  return losses;
+}
+
+}  // namespace
+
 void TestCluster::drain(std::size_t number, TestLine at) {
   drain(number, TestDrainOptions(), at);
 }
@@ -166,13 +182,10 @@ std::vector<std::string> TestCluster::drain(std::size_t number, const TestDrainO
                                             TestLine at) {
   node(number, at);
   operations::DrainRequest request;
-  request.limits.requires_lossless = options.require_lossless;
+  request.limits.accepted = losses_accepted_by(options);
   const auto started = impl_->process(number).maintenance().drainer().start(request);
   impl_->await_success(started, "the drain of node " + std::to_string(number), at);
-  std::vector<std::string> losses;
-  if (const auto result = (*started)->status().result)
-    for (const Json& loss : result->items("losses")) losses.push_back(loss.text("summary"));
-  return losses;
+  return summaries_of_losses(**started);
 }
 
 void TestCluster::uncordon(std::size_t number, TestLine at) {
@@ -182,10 +195,17 @@ void TestCluster::uncordon(std::size_t number, TestLine at) {
 }
 
 void TestCluster::rebalance(TestLine at) {
+  rebalance(TestDrainOptions(), at);
+}
+
+std::vector<std::string> TestCluster::rebalance(const TestDrainOptions& options, TestLine at) {
   const auto number = impl_->find_node([](const TestKit&) { return true; });
   if (!number) fail("no node can run a rebalance", at);
   operations::Rebalancer& rebalancer = impl_->process(*number).maintenance().rebalancer();
-  impl_->await_success(rebalancer.start({.min_age_ms = 0}, "test", {}), "the rebalance", at);
+  const auto started =
+      rebalancer.start({.min_age_ms = 0}, "test", {}, {.accepted = losses_accepted_by(options)});
+  impl_->await_success(started, "the rebalance", at);
+  return summaries_of_losses(**started);
 }
 
 void TestCluster::stop(std::size_t number, TestLine at) {

@@ -52,10 +52,12 @@ struct TestClusterOptions {
   Logger log = {};  // of all nodes; discards everything by default
 };
 
-// The options of a drain in a TestCluster. They correspond to the flags of `goaktctl drain`.
+// The options of a drain or a rebalance in a TestCluster. They correspond to the flags of goaktctl.
 struct TestDrainOptions {
   // The drain fails instead of losing something, as with --require-lossless.
   bool require_lossless = false;
+  // Actors without a snapshot move too, and lose their state, as with --accept-losses.
+  bool accept_losses = false;
 };
 
 // A simulated cluster in one process, for tests of failover, network partitions and rolling
@@ -123,7 +125,7 @@ class GOAKT_API TestCluster {
   std::size_t add_node(TestLine at = TestLine::current());
   // Drains a node as `goaktctl drain` does, and returns when that has succeeded. Its actors move to
   // the other nodes with their snapshots and messages, and its grains are deactivated. The node
-  // stays up, but gets no new actors.
+  // stays up, but gets no new actors. It fails if an actor would lose its state.
   void drain(std::size_t number, TestLine at = TestLine::current());
   // The same with options. Returns a phrase for each kind of loss, as goaktctl prints them, such as
   // "the state of 1 actor: cart (it saves no snapshot)".
@@ -134,6 +136,9 @@ class GOAKT_API TestCluster {
   // Spreads actors and grains as `goaktctl placement rebalance --min-age 0s` does, and returns when
   // that has succeeded.
   void rebalance(TestLine at = TestLine::current());
+  // The same with options. Returns the losses as drain() does.
+  std::vector<std::string> rebalance(const TestDrainOptions& options,
+                                     TestLine at = TestLine::current());
   // Stops a node as SIGTERM does, with its stop hooks and the drain of the settings shutdown.*.
   // Actors that the drain cannot move are relocated without their state.
   void stop(std::size_t number, TestLine at = TestLine::current());

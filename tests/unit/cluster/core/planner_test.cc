@@ -265,6 +265,32 @@ TEST_CASE_FIXTURE(DrainedShop, "only a drain loses what cannot move") {
         "shop, shop/a, shop/b and 3 more (shop: it is not relocatable)");
 }
 
+TEST_CASE_FIXTURE(DrainedShop, "what stops with its node or may be deactivated needs no consent") {
+  inventory.actors[0].is_relocatable = false;
+  inventory.own_grains = {{"note", 3, false}};
+  CHECK(check_losses(forecast(), AcceptedLosses::minor).has_value());
+  CHECK_FALSE(check_losses(forecast(), AcceptedLosses::none).has_value());
+  inventory.own_grains[0].state = StateInMove::lost;
+  CHECK_FALSE(check_losses(forecast(), AcceptedLosses::minor).has_value());
+  CHECK(check_losses(forecast(), AcceptedLosses::all).has_value());
+}
+
+TEST_CASE_FIXTURE(DrainedShop, "a rebalance weighs trees, and chooses those that level the load") {
+  const auto moved_of = [&](const std::vector<std::uint64_t>& here, std::uint64_t there) {
+    inventory.actors = {{.name = "other", .kind = "cart", .node = "1", .size = there}};
+    for (const std::uint64_t size : here)
+      inventory.actors.push_back(
+          {.name = std::to_string(size), .kind = "cart", .node = "0", .size = size});
+    std::string names;
+    const Plan planned = plan({.balance = Balance{}}, PlacementRules(), inventory);
+    for (const PlannedMove& move : planned.moves) names += move.name + " ";
+    return names;
+  };
+  CHECK(moved_of({1, 2, 3}, 6) == "");
+  CHECK(moved_of({10, 7, 3}, 6) == "7 ");
+  CHECK(moved_of({100}, 1) == "");
+}
+
 TEST_CASE("a report counts all losses, and lists only the first by name") {
   LossReport losses;
   for (int i = 999; i >= 0; --i) losses.add(Loss{"a" + std::to_string(i)});

@@ -5,6 +5,9 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <set>
+#include <string>
+#include <tuple>
 #include <utility>
 
 namespace goakt::cluster {
@@ -12,17 +15,23 @@ namespace goakt::cluster {
 namespace {
 
 // Plans the moves that balance one group of actors over the nodes. The actors of a group have the
-// same kind and the same role, and can therefore run on the same nodes.
+// same kind and the same roles, and can therefore run on the same nodes. Each counts with the size
+// of its tree.
 class GroupBalancer {
  public:
   GroupBalancer(const PlacedActor& example, const std::vector<Host>& hosts,
                 const PlacementRules& rules)
       : hosts_(hosts), rules_(rules) {
     const ZoneRules& zones = rules.zones_of(example.kind);
-    for (const Host& host : hosts)
-      if (host.can_run(example.kind, example.role))
+    for (const Host& host : hosts) {
+      const auto has = [&](const std::string& role) { return host.can_run(example.kind, role); };
+      if (has(example.role) && std::ranges::all_of(example.roles_of_descendants, has))
         shares_[host.id] = {&host, sharing_zone(host, zones)};
-    const auto choice = choose_node({.kind = example.kind, .role = example.role}, hosts, rules);
+    }
+    const PlacedActor any{.kind = example.kind,
+                          .role = example.role,
+                          .roles_of_descendants = example.roles_of_descendants};
+    const auto choice = choose_node(any, hosts, rules);
     std::size_t targets = 0;
     for (const std::size_t index : choice.eligible) {
       Share& share = shares_.at(hosts[index].id);
@@ -38,9 +47,10 @@ class GroupBalancer {
     const auto here = shares_.find(actor.node);
     if (here == shares_.end()) return;
     Share& share = here->second;
-    ++share.before;
-    ++share.count;
-    if (share.is_allowed) ++zone_counts_[share.zone];
+    has_descendants_ = has_descendants_ || actor.size != 1;
+    share.before += actor.size;
+    share.count += actor.size;
+    if (share.is_allowed) zone_counts_[share.zone] += actor.size;
     if (is_bound_to_oldest(actor, hosts_) || !actor.is_relocatable) return;
     const std::string_view pin = pin_of(actor, rules_);
     // A singleton moves because of a rule, but never to level the load.
@@ -53,9 +63,10 @@ class GroupBalancer {
 
   std::vector<PlannedMove> finish(std::uint32_t tolerance) {
     if (!targets_.empty()) {
+      for (auto& [id, share] : shares_)
+        std::ranges::stable_sort(share.movable, {}, &PlacedActor::size);
       clear_excluded_hosts();
       level_zones(tolerance);
-      constexpr double kRoundingError = 1e-9;
       for (const auto& [zone, targets] : targets_)
         level(zone, mean_load(zone) * tolerance / 100 + kRoundingError);
     }
@@ -63,31 +74,39 @@ class GroupBalancer {
   }
 
  private:
+  static constexpr double kRoundingError = 1e-9;
+
   // The actors of the group on one host.
   struct Share {
     const Host* host = nullptr;
     std::string_view zone = {};  // its sharing_zone()
     bool is_allowed = false;
     std::uint64_t before = 0;
-    std::uint64_t count = 0;  // after the moves that are planned so far
-    std::vector<const PlacedActor*> movable = {};
+    std::uint64_t count = 0;                       // after the moves that are planned so far
+    std::vector<const PlacedActor*> movable = {};  // in finish(), the smallest tree is the first
 
     double load() const { return load_with(*host, count); }
 
     double next_load() const { return load_with(*host, count + 1); }
 
-    const PlacedActor& take_movable() {
-      const PlacedActor& actor = *movable.back();
-      movable.pop_back();
+    // Returns the largest movable tree that does not exceed the size, or else the smallest.
+    std::vector<const PlacedActor*>::iterator closest_to(std::uint64_t size) {
+      return std::prev(std::ranges::upper_bound(movable, std::max(size, movable.front()->size), {},
+                                                &PlacedActor::size));
+    }
+
+    const PlacedActor& take(std::vector<const PlacedActor*>::iterator position) {
+      const PlacedActor& actor = **position;
+      movable.erase(position);
       return actor;
     }
   };
 
   void move(const PlacedActor& actor, Share& from, Share& to, std::string reason) {
-    --from.count;
-    ++to.count;
-    if (from.is_allowed) --zone_counts_[from.zone];
-    if (to.is_allowed) ++zone_counts_[to.zone];
+    from.count -= actor.size;
+    to.count += actor.size;
+    if (from.is_allowed) zone_counts_[from.zone] -= actor.size;
+    if (to.is_allowed) zone_counts_[to.zone] += actor.size;
     moves_.push_back({actor.name, actor.node, to.host->id, std::move(reason)});
   }
 
@@ -149,7 +168,10 @@ class GroupBalancer {
     while (Share* const from = fullest()) {
       Share& to = best_target();
       if (zone_counts_[from->zone] <= zone_counts_[to.zone] + tolerated) return;
-      const PlacedActor& actor = from->take_movable();
+      const std::uint64_t gap = zone_counts_[from->zone] - zone_counts_[to.zone];
+      const auto tree = from->closest_to(gap / 2);
+      if ((*tree)->size >= gap) return;
+      const PlacedActor& actor = from->take(tree);
       move(actor, *from, to, "the policy spreads " + actor.kind + " over the node zones");
     }
   }
@@ -159,9 +181,19 @@ class GroupBalancer {
     while (Share* const from = fullest(zone)) {
       Share& to = best_target(zone);
       if (from->load() - to.load() <= tolerated || to.next_load() >= from->load()) return;
-      const PlacedActor& actor = from->take_movable();
+      // So many actors would give both the same load.
+      const double excess =
+          (from->load() - to.load()) / (load_with(*from->host, 1) + load_with(*to.host, 1));
+      const auto tree = from->closest_to(static_cast<std::uint64_t>(excess + kRoundingError));
+      if (load_with(*to.host, to.count + (*tree)->size) >= from->load()) {
+        // All of its trees are too large, but those of another host may not be.
+        from->movable.clear();
+        continue;
+      }
+      const PlacedActor& actor = from->take(tree);
       move(actor, *from, to,
-           "its node has " + std::to_string(from->before) + " of " + actor.kind + ", the target " +
+           "its node has " + std::to_string(from->before) + " of " + actor.kind +
+               (has_descendants_ ? " and their descendants" : "") + ", the target " +
                std::to_string(to.before));
     }
   }
@@ -173,15 +205,17 @@ class GroupBalancer {
   std::map<std::string_view, std::vector<Share*>> targets_;
   std::map<std::string_view, std::uint64_t> zone_counts_;
   std::vector<PlannedMove> moves_;
+  bool has_descendants_ = false;
 };
 
 std::vector<PlannedMove> level_groups(const std::vector<PlacedActor>& actors,
                                       const std::vector<Host>& hosts, const PlacementRules& rules,
                                       const RebalanceOptions& options) {
-  std::map<std::pair<std::string, std::string>, GroupBalancer> groups;
+  std::map<std::tuple<std::string, std::string, std::set<std::string>>, GroupBalancer> groups;
   for (const PlacedActor& actor : actors) {
     if (!options.kind.empty() && !names::is_same_type(actor.kind, options.kind)) continue;
-    const std::pair key(names::normalize_type(actor.kind), actor.role);
+    const std::tuple<std::string, std::string, std::set<std::string>> key(
+        names::normalize_type(actor.kind), actor.role, actor.roles_of_descendants);
     groups.try_emplace(key, actor, hosts, rules).first->second.add(actor);
   }
   std::vector<PlannedMove> moves;
@@ -193,22 +227,28 @@ std::vector<PlannedMove> level_groups(const std::vector<PlacedActor>& actors,
 
 }  // namespace
 
-void balance_actors(const RebalanceOptions& options, const PlacementRules& rules,
-                    const Inventory& inventory, std::vector<Host> hosts, Plan& plan) {
+void balance_actors(const Balance& wish, const PlacementRules& rules, const Inventory& inventory,
+                    std::vector<Host> hosts, Plan& plan) {
   std::erase_if(hosts, [](const Host& host) { return !host.abilities.moves_actors; });
-  std::vector<PlannedMove> moves = level_groups(inventory.actors, hosts, rules, options);
-  if (!inventory.exempt.empty()) {
+  std::map<std::string_view, const char*> spared;  // with the reasons
+  for (const std::string& name : inventory.exempt)
+    spared[name] = "it is younger than --min-age, or busy";
+  for (const PlacedActor& actor : inventory.actors)
+    if (wish.is_automatic && actor.state == StateInMove::lost)
+      spared[actor.name] = "a move would lose state";
+  std::vector<PlannedMove> moves = level_groups(inventory.actors, hosts, rules, wish.options);
+  if (!spared.empty()) {
     std::vector<PlacedActor> actors = inventory.actors;
     for (PlacedActor& actor : actors)
-      if (inventory.exempt.contains(actor.name)) actor.is_relocatable = false;
-    const auto ideal = std::exchange(moves, level_groups(actors, hosts, rules, options));
+      if (spared.contains(actor.name)) actor.is_relocatable = false;
+    const auto ideal = std::exchange(moves, level_groups(actors, hosts, rules, wish.options));
     std::size_t listed = moves.size();
     for (const PlannedMove& move : ideal)
-      if (inventory.exempt.contains(move.name) && listed++ < ideal.size())
+      if (spared.contains(move.name) && listed++ < ideal.size())
         plan.staying.push_back({move.name,
                                 move.from,
                                 {},
-                                "it is younger than --min-age, or busy",
+                                spared.at(move.name),
                                 Problem::wrong_state,
                                 StayReason::exempt});
   }

@@ -9,8 +9,8 @@
 namespace goakt::cluster {
 
 // Exempt actors are listed as staying if no others move in their place.
-void balance_actors(const RebalanceOptions& options, const PlacementRules& rules,
-                    const Inventory& inventory, std::vector<Host> hosts, Plan& plan);
+void balance_actors(const Balance& wish, const PlacementRules& rules, const Inventory& inventory,
+                    std::vector<Host> hosts, Plan& plan);
 
 // Gives each member its share of each kind whose loads are beyond the tolerance. Impaired members
 // take no part. The moves that the plan has already count towards the limit.

@@ -127,6 +127,7 @@ void balance_grains(const Balance& wish, const PlacementRules& rules,
       const GrainShare& from = shares[ends.first];
       const GrainShare& to = shares[ends.second];
       GrainTransfer transfer{from.host->status, {kind, to.host->id.text(), count, from.low}};
+      transfer.state = from.load->state;
       if (const char* const obstacle = why_grains_stay(*from.load, !options.kind.empty())) {
         transfer.reason = obstacle;
         plan.staying_grains.push_back(std::move(transfer));

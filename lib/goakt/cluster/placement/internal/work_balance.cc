@@ -78,6 +78,7 @@ struct ShedCandidate {
   std::string obstacle = {};
   std::vector<WorkAccount*> targets = {};
   WorkAccount* to = nullptr;
+  StateInMove state = StateInMove::saved;  // of a grain
 
   double share() const { return time / from->workers; }
 };
@@ -122,7 +123,8 @@ class WorkBalancer {
         plan.transfers.push_back(
             {from.status,
              {.kind = actor.kind, .target = to.text(), .count = 1, .names = {actor.name}},
-             std::move(reason)});
+             std::move(reason),
+             candidate.state});
       else
         plan.moves.push_back({actor.name, from.id, to, std::move(reason)});
     }
@@ -212,6 +214,7 @@ class WorkBalancer {
     const auto load = std::ranges::find(from.grain_loads, grain.kind, &wire::GrainLoad::kind);
     if (load == from.grain_loads.end() || !GrainId::from_text(grain.name))
       return "its node has not reported the kind";
+    candidate.state = load->state;
     const bool is_kind_named = wish_.options && !wish_.options->kind.empty();
     if (const char* const obstacle = why_grains_stay(*load, is_kind_named)) return obstacle;
     const PlacementPolicy* const policy = rules_.policy_of(grain.kind);

@@ -10,6 +10,7 @@ std::optional<GrainId> grain_of_target(std::string_view target) {
 PlacedActor placed_grain(const GrainId& id, const GrainAccess& grains) {
   // A kind that this node lacks may be durable.
   PlacedActor grain{.name = id.text(), .kind = id.kind(), .is_grain = true, .is_durable = true};
+  grain.state = grains.state_in_move(grain.kind);
   if (const GrainOptions* const options = grains.options_of(grain.kind)) {
     grain.role = options->actor.role;
     grain.is_durable = grains.is_durable(grain.kind);

@@ -263,7 +263,10 @@ std::vector<wire::GrainLoad> PlacementService::own_grains() const {
   if (!open) return loads;
   const GrainAccess grains(open->client.runtime().system());
   for (const GrainKindMetric& kind : grains.metrics())
-    loads.push_back({kind.kind, kind.active, grains.is_durable(kind.kind)});
+    loads.push_back({.kind = kind.kind,
+                     .active = kind.active,
+                     .is_durable = grains.is_durable(kind.kind),
+                     .state = grains.state_in_move(kind.kind)});
   return loads;
 }
 
@@ -437,7 +440,7 @@ coro::Task<Result<std::vector<MoveResult>>> PlacementService::move_own(const Mov
                                                                        const Member& to,
                                                                        Duration grace,
                                                                        std::stop_token stop,
-                                                                       bool requires_lossless) {
+                                                                       AcceptedLosses accepted) {
   coro::Strand& strand = coro::Strand::current();
   const auto open = cluster();
   if (!open) co_return fail(ErrorCode::system_shutting_down);
@@ -446,7 +449,8 @@ coro::Task<Result<std::vector<MoveResult>>> PlacementService::move_own(const Mov
         .grace = grace,
         .is_cancelled = [this, stop] { return stop.stop_requested() || !cluster(); },
         .overrides_cordon = batch.overrides_cordon,
-        .requires_lossless = requires_lossless,
+        .accepts_losses = accepted == AcceptedLosses::all,
+        .requires_lossless = accepted == AcceptedLosses::none,
         .may_lose_children = batch.may_lose_children};
     auto moving = strand.call<std::vector<MoveResult>>(
         std::bind_front(&ActorMover::begin_move, &open->mover, batch.names, to, options));
@@ -470,7 +474,7 @@ coro::Task<Result<std::vector<MoveResult>>> PlacementService::move_own(const Mov
 coro::Task<Result<std::vector<MoveResult>>> PlacementService::try_move(const MoveBatch& batch,
                                                                        Duration grace,
                                                                        std::stop_token stop,
-                                                                       bool requires_lossless) {
+                                                                       AcceptedLosses accepted) {
   coro::Strand& strand = coro::Strand::current();
   const auto open = cluster();
   if (!open) co_return fail(ErrorCode::system_shutting_down);
@@ -483,17 +487,19 @@ coro::Task<Result<std::vector<MoveResult>>> PlacementService::try_move(const Mov
       foreign && from.abilities.moves_actors && std::ranges::none_of(batch.names, is_grain_name);
   GOAKT_CO_TRY(const Member to, is_foreign ? Result<Member>(foreign->as_member())
                                            : find_present(view, batch.to, open->view));
-  if (requires_lossless && !from.abilities.moves_actors &&
+  if (accepted != AcceptedLosses::all && !from.abilities.moves_actors &&
       std::ranges::none_of(batch.names, is_grain_name))
     co_return fail(ErrorCode::invalid_argument, from.name + " cannot tell what a move would lose");
   std::vector<MoveResult> results;
   if (from.is_self) {
-    auto moving = move_own(batch, to, grace, stop, requires_lossless);
+    auto moving = move_own(batch, to, grace, stop, accepted);
     GOAKT_CO_TRY(results, co_await moving);
     if (std::ranges::any_of(results, &Status::has_value, &MoveResult::status))
       is_forwarding_ = true;
   } else if (from.abilities.moves_actors) {
-    const remote::MoveRequest request{batch.names, batch.to.text(), grace, requires_lossless};
+    const remote::MoveRequest request{batch.names, batch.to.text(), grace,
+                                      accepted == AcceptedLosses::none,
+                                      accepted == AcceptedLosses::all};
     auto moving = coro::unless_stopped(
         abandons_delegated_.get_token(),
         open->client.call(from.address(), request, grace + kDelegationTimeout).on(strand));
@@ -516,8 +522,8 @@ coro::Task<Result<std::vector<MoveResult>>> PlacementService::try_move(const Mov
 
 coro::Task<std::vector<MoveResult>> PlacementService::move(const MoveBatch& batch, Duration grace,
                                                            std::stop_token stop,
-                                                           bool requires_lossless) {
-  auto tried = co_await try_move(batch, grace, stop, requires_lossless);
+                                                           AcceptedLosses accepted) {
+  auto tried = co_await try_move(batch, grace, stop, accepted);
   co_return results_by_actor(std::move(tried), batch.names.size(), stop.stop_requested());
 }
 
@@ -587,13 +593,15 @@ void PlacementService::take_singletons(const std::string& report) {
 
 std::vector<MoveResult> PlacementService::move_away(const remote::MoveRequest& request) {
   const MoveBatch batch{states_->own().id, MemberId(request.target), request.names};
+  const AcceptedLosses accepted = request.requires_lossless ? AcceptedLosses::none
+                                  : request.accepts_losses  ? AcceptedLosses::all
+                                                            : AcceptedLosses::minor;
   // In a test cluster, the other nodes run while this one waits.
   const auto prepare_wait = [open = cluster()](const std::function<bool()>& is_ready) {
     return !open || open->client.prepare_wait(is_ready, Duration::max());
   };
-  auto tried =
-      coro::block_on([&] { return try_move(batch, request.grace, {}, request.requires_lossless); },
-                     {}, SystemClock::instance(), prepare_wait);
+  auto tried = coro::block_on([&] { return try_move(batch, request.grace, {}, accepted); }, {},
+                              SystemClock::instance(), prepare_wait);
   return results_by_actor(std::move(tried), batch.names.size(), /*is_cancelled=*/false);
 }
 

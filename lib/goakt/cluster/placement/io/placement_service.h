@@ -85,7 +85,7 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   // Returns the inventory for a Vacate of these actors, or of the grains of this node. The members
   // are asked only if there are actors. Does not fail.
   coro::Task<Result<Inventory>> take_inventory(std::vector<PlacedActor> actors) const;
-  // Returns each kind of grain of this node, with `active` and `is_durable`.
+  // Returns each kind of grain of this node, with `active`, `is_durable` and `state`.
   std::vector<wire::GrainLoad> own_grains() const;
   // Asks the members in service for their kinds and loads, and returns those that respond, the
   // oldest first. Takes two seconds at most.
@@ -113,10 +113,10 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   // Moves actors and grains of any member, and returns a result for each. Those of a GoAkt (Go)
   // node are stopped and started, which loses their waiting messages. `stop` applies to the actors
   // of this node: see MoveOptions::is_cancelled. If the source can move actors, their target may be
-  // a ForeignMember. The losses, and MoveOptions::requires_lossless, concern actors, not grains. A
-  // source in Go reports no losses, and is not asked for a move that must be lossless.
+  // a ForeignMember. The losses, and `accepted`, concern actors, not grains. A source
+  // in Go is asked only if all losses are accepted.
   coro::Task<std::vector<MoveResult>> move(const MoveBatch& batch, Duration grace,
-                                           std::stop_token stop, bool requires_lossless = false);
+                                           std::stop_token stop, AcceptedLosses accepted);
 
   // Asks the members that share grains for their Host::grain_loads, and returns those that respond
   // within two seconds.
@@ -177,10 +177,10 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   // Moves actors and grains of this node.
   coro::Task<Result<std::vector<MoveResult>>> move_own(const MoveBatch& batch, const Member& to,
                                                        Duration grace, std::stop_token stop,
-                                                       bool requires_lossless);
+                                                       AcceptedLosses accepted);
   coro::Task<Result<std::vector<MoveResult>>> try_move(const MoveBatch& batch, Duration grace,
                                                        std::stop_token stop,
-                                                       bool requires_lossless);
+                                                       AcceptedLosses accepted);
 
   const std::shared_ptr<MemberStates> states_;
   const std::shared_ptr<KnownSingletons> singletons_ = std::make_shared<KnownSingletons>();

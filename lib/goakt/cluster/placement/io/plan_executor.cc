@@ -108,7 +108,7 @@ class PlanExecutor {
       }
       plan_ = *std::move(planned);
       if (job_.starts) co_return co_await start_all();
-      if (job_.limits.requires_lossless) GOAKT_CO_CHECK(plan_.losses.check_lossless());
+      GOAKT_CO_CHECK(check_losses(plan_, job_.limits.accepted));
       const bool has_deactivated = co_await deactivate();
       // That takes time, after which the targets of the moves may be out of date.
       if (has_deactivated) continue;
@@ -186,7 +186,7 @@ class PlanExecutor {
       const auto load = std::ranges::find(left, step.kind, &wire::GrainLoad::kind);
       const std::uint64_t active = load == left.end() ? 0 : std::min(load->active, step.count);
       if (kinds.contains(step.kind))
-        add_deactivated({step.kind, step.count - active, step.is_durable}, losses_);
+        add_deactivated(step.kind, step.count - active, step.state, losses_);
     }
     co_return true;
   }
@@ -213,12 +213,12 @@ class PlanExecutor {
       const Duration left = std::chrono::ceil<std::chrono::milliseconds>(deadline_ - strand_.now());
       GOAKT_CO_CHECK(co_await admit(batch.names.size()));
       const auto moved = co_await placement_.move(batch, std::min(job_.limits.grace, left), stop_,
-                                                  job_.limits.requires_lossless);
+                                                  job_.limits.accepted);
       const std::vector<Status> results = statuses_of(moved);
       const bool is_plan_valid = progress_.finish(batch, results, strand_.now());
       note_losses(batch, moved);
       co_await observer_.on_moved(batch, results);
-      if (job_.limits.requires_lossless && !losses_.check_lossless())
+      if (job_.limits.accepted == AcceptedLosses::none && !losses_.check_lossless())
         co_return fail(ErrorCode::invalid_argument,
                        "it had to be lossless, but has lost " + losses_.describe());
       if (!is_plan_valid) break;
@@ -238,7 +238,8 @@ class PlanExecutor {
           lost_by_failures_.erase(earlier);
       } else if (!losses.empty()) {
         lost_by_failures_.try_emplace(name, describe_losses(losses));
-      } else if (job_.limits.requires_lossless && status.error().is(ErrorCode::invalid_argument)) {
+      } else if (job_.limits.accepted != AcceptedLosses::all &&
+                 status.error().is(ErrorCode::invalid_argument)) {
         // Another attempt would only pause the actor again.
         progress_.give_up(name);
       }
@@ -298,7 +299,7 @@ class PlanExecutor {
   void note_moved(TransferOutcome& outcome, std::uint64_t grains) {
     outcome.moved += grains;
     transferred_ += grains;
-    add_transferred(outcome.transfer, grains, losses_);
+    add_deactivated(outcome.transfer.request.kind, grains, outcome.transfer.state, losses_);
     observer_.on_transferred(grains);
   }
 
@@ -349,21 +350,30 @@ class PlanExecutor {
 
 }  // namespace
 
+coro::Task<Result<Inventory>> describe_actors(const PlacementService& placement,
+                                              Inventory inventory) {
+  std::map<MemberId, std::vector<std::string>> names;
+  for (const PlacedActor& actor : inventory.actors)
+    if (!actor.is_grain && !actor.node.empty() && !inventory.trees.contains(actor.name))
+      names[actor.node].push_back(actor.name);
+  auto described = co_await placement.describe_trees(names);
+  inventory.trees.merge(described);
+  for (PlacedActor& actor : inventory.actors)
+    if (const auto tree = inventory.trees.find(actor.name); tree != inventory.trees.end())
+      add_tree(actor, tree->second);
+  co_return std::move(inventory);
+}
+
 coro::Task<Result<Plan>> make_plan(const PlacementService& placement, MoveJob job,
                                    const MoveProgress* progress) {
   const MoveProgress none(1);
   if (progress == nullptr) progress = &none;
   GOAKT_CO_TRY(Inventory inventory, co_await job.take_inventory(*progress));
   if (job.wishes.balance) job.wishes.balance->options.max_moves -= progress->moved();
+  auto describing = describe_actors(placement, std::move(inventory));
+  GOAKT_CO_TRY(inventory, co_await describing);
   const auto rules = job.proposed_rules ? job.proposed_rules : placement.rules();
   Plan planned = plan(job.wishes, *rules, inventory);
-  // Only now, so that the actors that a rebalance leaves alone cost nothing.
-  std::map<MemberId, std::vector<std::string>> names;
-  for (const auto* list : {&planned.moves, &planned.staying, &planned.blocked})
-    for (const PlannedMove& move : *list)
-      if ((job.is_drain || list == &planned.moves) && !GrainId::from_text(move.name))
-        names[move.from].push_back(move.name);
-  inventory.trees = co_await placement.describe_trees(names);
   forecast_losses(planned, inventory, job.is_drain);
   co_return std::move(planned);
 }

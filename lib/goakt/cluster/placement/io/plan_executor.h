@@ -31,9 +31,8 @@ struct MoveLimits {
   Duration deadline = std::chrono::hours(24);
   // In moves per second; 0 is no limit.
   std::uint64_t rate = 0;
-  // A plan that would lose something ends the job, and so does a loss on a target. An actor whose
-  // move would lose something stays.
-  bool requires_lossless = false;
+  // A plan with other losses ends the job, and an actor whose move would have them stays.
+  AcceptedLosses accepted = AcceptedLosses::minor;
 };
 
 // The part of a MoveJob that starts the actors that run on no member. They are down already, so all
@@ -115,13 +114,18 @@ struct TransferOutcome {
 
 struct Execution {
   // Errors: request_timeout at the deadline, request_canceled, those of the job's functions, and
-  // invalid_argument for MoveLimits::requires_lossless.
+  // invalid_argument for MoveLimits::accepted.
   Status status = {};
   // In every case, these have all that was planned for.
   std::vector<MoveOutcome> actors = {};
   std::vector<TransferOutcome> grains = {};
   LossReport losses = {};
 };
+
+// Asks the members for the trees that the inventory lacks, and applies add_tree() to its actors.
+// Does not fail.
+GOAKT_INTERNAL_API coro::Task<Result<Inventory>> describe_actors(const PlacementService& placement,
+                                                                 Inventory inventory);
 
 // Takes inventory, and returns the plan that execute() would carry out next, with its losses. A dry
 // run prints it. Errors: those of MoveJob::take_inventory.

@@ -219,9 +219,12 @@ const char* Reconciler::why_shedding_pauses(const ClusterView& view) const {
 
 MoveJob Reconciler::deactivation(Vacate wish) const {
   wish.member = cluster_.view->self_id();
-  return {{std::move(wish)},
-          [this](const MoveProgress&) { return placement_.take_inventory({}); },
-          {.grace = cluster_.client->runtime().options().ask_timeout}};
+  return {
+      {std::move(wish)},
+      [this](const MoveProgress&) { return placement_.take_inventory({}); },
+      // Only grains of another datacenter can lose state here, and the operator has sent them
+      // there.
+      {.grace = cluster_.client->runtime().options().ask_timeout, .accepted = AcceptedLosses::all}};
 }
 
 MoveJob Reconciler::leave_datacenter() const {
@@ -248,7 +251,7 @@ MoveJob Reconciler::evacuate_outboxes() const {
 
 MoveJob Reconciler::spread_grains() const {
   const std::uint64_t rate = options_.spread_rate;
-  return {{.balance = Balance{.min_grains = kMinUnaskedMoves}},
+  return {{.balance = Balance{.min_grains = kMinUnaskedMoves, .is_automatic = true}},
           [this](const MoveProgress&) { return count_all_grains(); },
           {.concurrency = std::clamp<std::size_t>(rate / kBatchesPerSecond, 1,
                                                   wire::HandOverGrains::kMaxCount),

@@ -3,6 +3,7 @@
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/formats/counted.h"
 #include "goakt/base/grain_id.h"
+#include "goakt/cluster/placement/loss_forecast.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/needs.h"
@@ -62,12 +63,24 @@ tl::expected<cluster::MemberId, ProblemDetails> present_member_id(
                      .with_hint("goaktctl members"));
 }
 
-OrProblem<void> check_losses(const cluster::Plan& plan, const cluster::MoveLimits& limits) {
-  if (!limits.requires_lossless) return {};
-  const Status lossless = plan.losses.check_lossless();
-  if (lossless) return {};
-  return problem(Problem::wrong_state, "the change is not lossless: " + lossless.error().message(),
-                 "nothing was changed; to accept the losses, omit --require-lossless");
+cluster::AcceptedLosses read_accepted_losses(Fields& fields) {
+  const bool accepts = fields.flag("acceptLosses").value_or(false);
+  if (!fields.flag("requireLossless").value_or(false))
+    return accepts ? cluster::AcceptedLosses::all : cluster::AcceptedLosses::minor;
+  if (accepts) fields.add_error("acceptLosses", "contradicts requireLossless");
+  return cluster::AcceptedLosses::none;
+}
+
+OrProblem<void> refuse_losses(const cluster::Plan& plan, cluster::AcceptedLosses accepted) {
+  const Status kept = cluster::check_losses(plan, accepted);
+  if (kept) return {};
+  if (accepted == cluster::AcceptedLosses::none)
+    return problem(Problem::wrong_state, "the change is not lossless: " + kept.error().message(),
+                   "nothing was changed; to accept the losses, use --accept-losses instead of "
+                   "--require-lossless");
+  return problem(Problem::wrong_state, "the change needs consent: " + kept.error().message(),
+                 "nothing was changed; give these kinds a snapshot or declare them stateless, or "
+                 "add --accept-losses, which lists the losses with --dry-run");
 }
 
 void describe_plan(const cluster::Plan& plan, const operations::LocalNode& node,
@@ -106,7 +119,7 @@ void describe_plan(const cluster::Plan& plan, const operations::LocalNode& node,
   }
   const auto staying_grains = merge_targets(plan.staying_grains);
   for (const auto* list : {&staying_grains, &plan.transfers}) {
-    for (const auto& [from, request, reason] : *list) {
+    for (const auto& [from, request, reason, state] : *list) {
       if (++total > kMaxPlannedActors) continue;
       const bool is_named = !request.names.empty();
       Json some;

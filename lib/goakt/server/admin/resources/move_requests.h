@@ -27,8 +27,11 @@ Preparer with_maintenance(
 tl::expected<cluster::MemberId, ProblemDetails> present_member_id(
     std::string_view text, const operations::LocalNode& node);
 
-// Refuses a plan that has losses if the limits forbid them.
-OrProblem<void> check_losses(const cluster::Plan& plan, const cluster::MoveLimits& limits);
+// Reads `acceptLosses` and `requireLossless`.
+cluster::AcceptedLosses read_accepted_losses(Fields& fields);
+
+// Refuses a plan that has other losses, and names them.
+OrProblem<void> refuse_losses(const cluster::Plan& plan, cluster::AcceptedLosses accepted);
 
 // Describes the plan in the summary and the detail of the change. Requires a registry.
 void describe_plan(const cluster::Plan& plan, const operations::LocalNode& node,

@@ -57,10 +57,14 @@ Prepared prepare_evacuation(const operations::LocalNode& node, operations::Opera
   const std::string to = fields.text("to").value_or("");
   if (to.empty()) fields.add_error("to", "must name a datacenter");
   const std::string reason = read_drain_reason(fields);
+  const bool accepts_losses = fields.flag("acceptLosses").value_or(false);
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
-  const auto plan = operations::plan_datacenter_evacuation(node, to);
+  auto plan = operations::plan_datacenter_evacuation(node, to);
   if (!plan) return problem(plan.error());
+  if (accepts_losses) plan->accepted = cluster::AcceptedLosses::all;
+  if (const auto kept = refuse_losses(plan->actors, plan->accepted); !kept)
+    return problem(kept.error());
 
   PlannedChange change{"dc.evacuate", datacenters.self().id(), {}, {}};
   describe_plan(plan->actors, node, change);

@@ -47,7 +47,7 @@ Prepared change_cordon(const OwnNode& own, const Request& request, Fields& field
 Prepared prepare_drain(const char* action, operations::DrainRequest drain,
                        const std::vector<std::string>& targets, Fields& fields,
                        const operations::LocalNode& node, operations::Drainer& drainer) {
-  drain.limits.requires_lossless = fields.flag("requireLossless").value_or(false);
+  drain.limits.accepted = read_accepted_losses(fields);
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
   for (const std::string& target : targets) {
@@ -59,7 +59,8 @@ Prepared prepare_drain(const char* action, operations::DrainRequest drain,
   }
   const auto plan = drainer.plan(drain);
   if (!plan) return problem(plan.error());
-  if (const auto kept = check_losses(*plan, drain.limits); !kept) return problem(kept.error());
+  if (const auto kept = refuse_losses(*plan, drain.limits.accepted); !kept)
+    return problem(kept.error());
   PlannedChange change{action, node.name(), {}, [&drainer, drain] {
                          return operation_response(drainer.start(drain));
                        }};

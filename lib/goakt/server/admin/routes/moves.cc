@@ -39,7 +39,7 @@ ChosenMove read_move(const char* type, const Request& request, Fields& fields) {
                   fields.flag("allowStopStart").value_or(false)};
   if (const auto time = fields.integer("graceMs", 1, remote::MoveRequest::kMaxGrace.count()))
     move.limits.grace = std::chrono::milliseconds(*time);
-  move.limits.requires_lossless = fields.flag("requireLossless").value_or(false);
+  move.limits.accepted = read_accepted_losses(fields);
   return move;
 }
 
@@ -47,8 +47,12 @@ Prepared prepare_move(ChosenMove move, const cluster::MemberId& from,
                       const operations::LocalNode& node, operations::Maintenance& maintenance) {
   const cluster::ClusterView view = node.view();
   const cluster::Member* const source = view.find(from);
-  if (source != nullptr && source->has_metadata() && !source->abilities.moves_actors &&
-      !move.allows_stop_start && std::ranges::none_of(move.actors, &cluster::PlacedActor::is_grain))
+  const bool is_go = source != nullptr && source->has_metadata() && !source->abilities.moves_actors;
+  // This flag names the losses of such a move, so it is the consent to them.
+  if (is_go && move.allows_stop_start && move.limits.accepted == cluster::AcceptedLosses::minor)
+    move.limits.accepted = cluster::AcceptedLosses::all;
+  if (is_go && !move.allows_stop_start &&
+      std::ranges::none_of(move.actors, &cluster::PlacedActor::is_grain))
     return problem(
         ProblemDetails(Problem::peer_unsupported,
                        node.name_of(from) + " runs GoAkt (Go), which cannot move running actors")
@@ -75,7 +79,8 @@ Prepared prepare_move(ChosenMove move, const cluster::MemberId& from,
     const cluster::PlannedMove& first = obstacles->front();
     return problem(first.problem, first.name + " cannot move: " + first.reason);
   }
-  if (const auto kept = check_losses(plan, move.limits); !kept) return problem(kept.error());
+  if (const auto kept = refuse_losses(plan, move.limits.accepted); !kept)
+    return problem(kept.error());
 
   const auto start = [&maintenance, description = move.operation, job] {
     return operation_response(maintenance.start_moves(description, job));
@@ -219,7 +224,8 @@ Prepared rebalance(const operations::LocalNode& node, const Request& request, Fi
   using operations::RebalanceBy;
   const RebalanceBy measure =
       fields.word("by", {"count", "work"}) == "work" ? RebalanceBy::work : RebalanceBy::count;
-  const operations::RebalanceMode mode{measure, fields.flag("requireLossless").value_or(false)};
+  const cluster::AcceptedLosses accepted = read_accepted_losses(fields);
+  const operations::RebalanceMode mode{measure, accepted};
   options.tolerance = read_tolerance(fields).value_or(options.tolerance);
   if (const auto count = fields.integer("maxMoves", 1, INT64_MAX))
     options.max_moves = static_cast<std::uint64_t>(*count);
@@ -241,11 +247,12 @@ Prepared rebalance(const operations::LocalNode& node, const Request& request, Fi
         return operation_response(
             rebalancer.start(options, request.caller, request.request_id, mode));
       }};
-  if (request.dry_run || mode.requires_lossless) {
+  if (request.dry_run || accepted != cluster::AcceptedLosses::all) {
     const auto plan = coro::block_on([&] { return rebalancer.plan(options, measure); });
+    // The operation tries for longer, and checks its plans too.
+    if (!plan && !request.dry_run) return change;
     if (!plan) return problem(plan.error());
-    if (const auto kept = check_losses(*plan, {.requires_lossless = mode.requires_lossless}); !kept)
-      return problem(kept.error());
+    if (const auto kept = refuse_losses(*plan, accepted); !kept) return problem(kept.error());
     describe_plan(*plan, node, change);
     if (measure == RebalanceBy::count && plan->moves.empty() && plan->transfers.empty())
       if (const auto warnings = rebalancer.warn_of_saturation(); !warnings.empty())

@@ -3,6 +3,7 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/formats/type_names.h"
 #include "goakt/cluster/placement/io/placed_grain.h"
+#include "goakt/cluster/placement/io/plan_executor.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/server/admin/resources/needs.h"
@@ -48,7 +49,11 @@ Result<cluster::PlacedActor> find_explained(const std::string& target,
   const auto grain = GrainId::from_text(target);
   if (grain) GOAKT_CHECK(grain->validate_local());
   GOAKT_TRY(const auto running, coro::block_on([&] { return placement.find_actors(target); }));
-  if (!running.empty()) return running.front();
+  if (!running.empty()) {
+    const auto describe = [&] { return cluster::describe_actors(placement, {.actors = running}); };
+    GOAKT_TRY(const cluster::Inventory described, coro::block_on(describe));
+    return described.actors.front();
+  }
   if (grain) return cluster::placed_grain(*grain, GrainAccess(node.system()));
   return unexpected(errors::actor_not_found(target).with_hint(
       "name a running top-level actor, grain/KIND/NAME or kind/KIND"));
