@@ -143,21 +143,21 @@ def test_a_drain_says_what_it_loses_and_can_refuse_that(folder):
         lost = "the state of 4 actors: oak, oak/oak-1, oak/oak-2 and 1 more"
         children = "3 children, unless their parents spawn them again"
         for command in (("drain", ids[1]), ("drain", ids[1], "--leave"), ("move", "oak")):
-            plan = first.ctl(*command, "--dry-run")
+            plan = first.ctl(*command, "--accept-losses", "--dry-run")
             assert "would move 1 actor with 3 descendants" in plan
             assert f"would lose {lost}" in plan and f"may lose {children}" in plan
             assert f"would lose {lost}" in first.ctl(*command, "--require-lossless", "-y", code=4)
-        plan = first.ctl("drain", ids[1], "--leave", "--no-move", "--dry-run")
+        plan = first.ctl("drain", ids[1], "--leave", "--no-move", "--accept-losses", "--dry-run")
         assert "would lose the state of 1 actor: oak" in plan and "would lose 3 actors that stop with the node" in plan
         first.ctl("drain", ids[1], "--require-lossless", "--force", "--leave", "-y", code=4)
         assert state(second, ids[1]) == "active"
         assert int(second.ctl("ask", "oak", "--int", "0", "--jq", ".message")) == 3
 
-        drain = first.try_ctl("drain", ids[1], "-y", "-o", "json")
+        drain = first.try_ctl("drain", ids[1], "--accept-losses", "-y", "-o", "json")
         assert drain.returncode == 0, drain.stderr
         losses = json.loads(drain.stdout)["result"]["losses"]
-        assert [(loss["what"], loss["count"], loss["certain"]) for loss in losses] == [("state", 4, True), ("respawn", 3, False)]
-        assert f"lost {lost}" in drain.stderr and f"may have lost {children}" in drain.stderr
+        assert [(loss["what"], loss["count"], loss["certain"]) for loss in losses] == [("state", 4, True)]
+        assert f"lost {lost}" in drain.stderr and "may have lost" not in drain.stderr
 
 
 @pytest.mark.slow

@@ -1,0 +1,148 @@
+// The actors of tests/integration/test_roll_of_trees.py. A site has the descendants "device",
+// "device/sensor" and "pool", which is a router. Its sender numbers the messages for each of them.
+
+#include <goakt/actor/router.h>
+#include <goakt/goakt.h>
+
+#include <google/protobuf/empty.pb.h>
+#include <google/protobuf/struct.pb.h>
+#include <google/protobuf/wrappers.pb.h>
+
+#include <array>
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace {
+
+using namespace std::chrono_literals;
+using goakt::ReceiveContext;
+using google::protobuf::Empty;
+using google::protobuf::Struct;
+using Numbered = google::protobuf::Int64Value;
+using Routed = google::protobuf::Int32Value;
+using Alarm = google::protobuf::UInt64Value;
+using Path = google::protobuf::StringValue;
+using Switch = google::protobuf::BoolValue;
+
+// An actor whose state is a set of named counts, which the test reads.
+class Counting : public goakt::Actor {
+ public:
+  std::optional<std::string> save_snapshot() const override { return counts_.SerializeAsString(); }
+
+  goakt::Status restore_snapshot(std::string_view snapshot) override {
+    if (counts_.ParseFromString(std::string(snapshot))) return {};
+    return goakt::fail("rolled.Damaged", "the snapshot cannot be parsed");
+  }
+
+  Struct counts(const Empty&) const { return counts_; }
+
+ protected:
+  // Returns the count before the addition.
+  std::int64_t add(const std::string& name, std::int64_t amount = 1) {
+    google::protobuf::Value& count = (*counts_.mutable_fields())[name];
+    const auto before = static_cast<std::int64_t>(count.number_value());
+    count.set_number_value(static_cast<double>(before + amount));
+    return before;
+  }
+
+ private:
+  Struct counts_;
+};
+
+class Routee final : public goakt::Actor {
+  void pass_on(const Routed& m, ReceiveContext& ctx) { ctx.tell(ctx.parent().parent(), Routed(m)); }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Routee::pass_on);
+};
+
+class Level final : public Counting {
+  void begin(const goakt::PostStart&, ReceiveContext& ctx) {
+    const std::string name(ctx.self().name());
+    if (name == "sensor") return;
+    const bool is_site = name != "device";
+    if (!ctx.spawn<Level>(is_site ? "device" : "sensor", {.long_lived = true})) add("failedSpawns");
+    if (is_site && !ctx.spawn<goakt::Router<Routee>>("pool", {.long_lived = true},
+                                                     goakt::RouterOptions{.size = 2}))
+      add("failedSpawns");
+  }
+
+  // No PostStart sets these timers again, and several are pending at any time.
+  void take(const Numbered& m, ReceiveContext& ctx) {
+    if (add("numbered") != m.value()) add("disordered");
+    if (m.value() % 20 != 0) return;
+    Alarm alarm;
+    alarm.set_value(static_cast<std::uint64_t>(add("timersSet")));
+    ctx.schedule_once(alarm, 1s, std::to_string(m.value()));
+  }
+
+  // The routees keep no order among themselves. The sums show a loss that a duplicate would hide.
+  void take_routed(const Routed& m) {
+    add("routed");
+    add("routedSum", m.value());
+  }
+
+  void ring(const Alarm& m) {
+    add("timersFired");
+    add("timersSum", static_cast<std::int64_t>(m.value()));
+  }
+
+  Path watch(const Path& m, ReceiveContext& ctx) {
+    ctx.watch(m.value());
+    return m;
+  }
+
+  void mourn(const goakt::Terminated&) { add("terminated"); }
+
+  Struct read(const Empty& m) const { return counts(m); }
+
+ public:
+  static constexpr auto handles =
+      goakt::handlers(&Level::begin, &Level::take, &Level::take_routed, &Level::ring, &Level::watch,
+                      &Level::mourn, &Level::read);
+};
+
+// Its name is that of its site, after "to-".
+class Sender final : public Counting {
+  Switch set(const Switch& m, ReceiveContext& ctx) {
+    if (m.value())
+      ctx.schedule(Alarm(), 20ms, "round");
+    else
+      ctx.cancel_schedule("round");
+    return m;
+  }
+
+  // Tells from two nodes have no order, so a round awaits their arrival before this actor can move.
+  goakt::Task<> send_round(const Alarm&, ReceiveContext& ctx) {
+    const std::string site = std::string(ctx.self().name()).substr(3);
+    const std::array<std::string, 3> paths = {site, site + "/device", site + "/device/sensor"};
+    for (int i = 0; i < 10; ++i) {
+      Numbered numbered;
+      numbered.set_value(add("sent"));
+      for (const std::string& path : paths) ctx.tell(path, Numbered(numbered));
+      Routed routed;
+      routed.set_value(static_cast<std::int32_t>(numbered.value()));
+      ctx.tell(site + "/pool", routed);
+    }
+    for (const std::string& path : paths) {
+      auto call = ctx.ask<Struct>(path, Empty(), 60s);
+      const auto reply = co_await call;
+      if (!reply) add("failed: " + path + ": " + reply.error().message());
+    }
+  }
+
+  Struct read(const Empty& m) const { return counts(m); }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Sender::set, &Sender::send_round, &Sender::read);
+};
+
+}  // namespace
+
+GOAKT_PLUGIN("rolled", plugin) {
+  plugin.actor<Level>("rolled.site", {.long_lived = true});
+  plugin.actor<Sender>("rolled.sender", {.long_lived = true});
+}
