@@ -13,7 +13,7 @@ from support import build
 from support.actors import actors_of, spawn_busy, spawned
 from support.admin import UnixConnection, create_actor, post
 from support.cluster import CRASH_DETECTION, Cluster, members, rows, three_nodes
-from support.etcd import RULES, SHORT_LEASE, Etcd
+from support.etcd import SHORT_LEASE, Etcd
 from support.frames import frame, tell_at
 from support.waiting import DEADLINE, eventually
 
@@ -574,15 +574,11 @@ def test_a_rebalance_fills_a_new_node_and_survives_the_leader(folder):
 
 
 @pytest.mark.slow
-def test_no_member_continues_a_lossless_rebalance(folder):
-    """A successor would not know that it must lose nothing. It is etcd that shows when the members have decided."""
+def test_another_member_continues_a_lossless_rebalance(folder):
     hangs = folder / "client.hangs"
     with Etcd(folder) as etcd:
         cluster, ids = trio(folder, *etcd.store_flags, SHORT_LEASE, f"--plugin={build.plugin('cli_plugin')}")
         cluster.environment = {"PING_DATABASE": str(folder)}
-
-        def claimant():
-            return json.loads(etcd.value(RULES)).get("rebalance", {}).get("owner", "")
 
         with three_nodes(cluster) as (first, second, owner):
             second.ctl("spawn", "client", "--kind", "ping.client")
@@ -591,10 +587,7 @@ def test_no_member_continues_a_lossless_rebalance(folder):
             hangs.touch()
             assert post(owner, "/v1/placement/rebalance", {"minAgeMs": 0, "requireLossless": True})[0] == 202
             first.said("the database hangs")
-            assert claimant() == ids[2]
             owner.kill()
             hangs.unlink()
 
-            eventually("the claim is removed", lambda: not claimant(), CRASH_DETECTION)
-            for node in first, second:
-                assert not rows(node, "op", "list", "--node", "self")[0]
+            eventually("a successor", lambda: any(rows(node, "op", "list", "--node", "self")[0] for node in (first, second)), CRASH_DETECTION)

@@ -26,12 +26,12 @@
 #include "goakt/cluster/names/io/crash_check.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
+#include "goakt/cluster/placement/io/current_rules.h"
 #include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/grain_placer.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/reconciler.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
-#include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/records/records.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/cluster/topics/remote_topics.h"
@@ -311,7 +311,7 @@ Status ClusterServices::open_records() {
 }
 
 void ClusterServices::adopt_rules() {
-  rules_ = std::make_shared<cluster::SharedRules>(
+  rules_ = std::make_shared<cluster::CurrentRules>(
       records_, cluster::OwnRules{view_->self_id(), self_.name},
       cluster::FormerRules{environment_.store, former_rules_files(system_, settings_)});
   const auto rules = rules_->cached();

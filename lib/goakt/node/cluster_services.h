@@ -163,7 +163,7 @@ class GOAKT_INTERNAL_API ClusterServices {
 
   const std::shared_ptr<records::Records>& records() const { return records_; }
 
-  cluster::SharedRules& rules() const { return *rules_; }
+  cluster::CurrentRules& rules() const { return *rules_; }
 
   cluster::ActorMover& mover() const { return *mover_; }
 
@@ -226,7 +226,7 @@ class GOAKT_INTERNAL_API ClusterServices {
   std::atomic<bool> is_halted_{false};
   std::shared_ptr<cluster::Registry> registry_;
   std::shared_ptr<records::Records> records_;
-  std::shared_ptr<cluster::SharedRules> rules_;
+  std::shared_ptr<cluster::CurrentRules> rules_;
   std::unique_ptr<cluster::ActorMover> mover_;
   std::unique_ptr<cluster::RelocationService> relocator_;
   std::unique_ptr<cluster::Reconciler> reconciler_;

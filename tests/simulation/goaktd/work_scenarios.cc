@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <set>
 #include <string>
 
 namespace sim::goaktd {
@@ -221,7 +222,7 @@ void spread_keeps_busy_grains(Deployment& cluster) {
 
 // The grains wait for their turns on the busy node, so the rebalance is running when its node
 // fails.
-void rebalance_by_work_has_no_successor(Deployment& cluster) {
+void rebalance_by_work_has_a_successor(Deployment& cluster) {
   outwait_spread();
   Node& busy = *pick(cluster.nodes());
   Node& owner = *pick(without(cluster.nodes(), busy));
@@ -235,13 +236,18 @@ void rebalance_by_work_has_no_successor(Deployment& cluster) {
   within(60s, "the node has returned", [&] { return owner.unreadiness(); });
   // Shedding pauses for as long as the claim of the rebalance exists.
   await_division(90s, grains, cluster.nodes(), 3);
+  std::set<std::string> successors;
   for (const Node* node : cluster.nodes()) {
     const Reply reply = node->get("/v1/operations?type=placement.rebalance");
     if (reply.status != 200) violation("the operations are not listed: " + reply.text());
     for (const goakt::Json& operation : reply.body.items("items"))
-      if (operation.text("state") != "failed" && operation.text("state") != "unknown")
-        violation(node->name() + " has continued the rebalance: " + reply.text());
+      if (operation.text("state") == "succeeded" && operation.count("result.grains") > 0U)
+        successors.insert(operation.text("id"));
+      else if (operation.text("state") != "failed" && operation.text("state") != "unknown")
+        violation(node->name() + " has not continued the rebalance by work: " + reply.text());
   }
+  if (successors.size() != 1)
+    violation(std::to_string(successors.size()) + " members have continued the rebalance");
   work::finish(grains);
 }
 
@@ -302,7 +308,7 @@ std::vector<Scenario> work_scenarios() {
       {"balancing-awaits-members", usual, balancing_awaits_members},
       {"balancing-awaits-update", usual, balancing_awaits_update},
       {"spread-keeps-busy-grains", {.nodes = 4, .flags = {one_worker}}, spread_keeps_busy_grains},
-      {"rebalance-by-work-has-no-successor", usual, rebalance_by_work_has_no_successor},
+      {"rebalance-by-work-has-a-successor", usual, rebalance_by_work_has_a_successor},
       {"steady-load", usual, run_load<steady_load>, true},
       {"random-load", usual, run_load<random_load>, true},
       {"periodic-load", usual, run_load<periodic_load>, true}};

@@ -2,8 +2,8 @@
 
 #include "goakt/base/async/strand.h"
 #include "goakt/cluster/members/current_view.h"
+#include "goakt/cluster/placement/io/current_rules.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
-#include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/node/cluster_services.h"
 #include "goakt/node/operations/health.h"
 #include "goakt/node/operations/local_node.h"

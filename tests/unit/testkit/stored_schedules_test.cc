@@ -1,7 +1,7 @@
 #include "goakt/node/operations/stored_schedules.h"
 
 #include "goakt/base/text.h"
-#include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/placement/io/current_rules.h"
 #include "goakt/node/cluster_services.h"
 #include "goakt/testkit/cluster/process.h"
 
@@ -48,7 +48,7 @@ class ParentOfRuns final : public goakt::Actor {
   static constexpr auto handles = goakt::handlers(&ParentOfRuns::start);
 };
 
-void change_rules(TestCluster& cluster, const goakt::cluster::SharedRules::Change& change) {
+void change_rules(TestCluster& cluster, const goakt::cluster::CurrentRules::Change& change) {
   auto& world = ClusterAccess::site(cluster).world;
   const auto strand = std::make_shared<goakt::coro::Strand>(
       world.clock(),

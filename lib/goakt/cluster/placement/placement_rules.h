@@ -2,6 +2,7 @@
 
 #include "goakt/base/export.h"
 #include "goakt/cluster/members/member_id.h"
+#include "goakt/cluster/placement/plan.h"
 #include "goakt/cluster/records/shared_map.h"
 
 #include <cstdint>
@@ -106,6 +107,19 @@ struct RebalanceOptions {
   bool operator==(const RebalanceOptions&) const = default;
 };
 
+// What a rebalance levels: with a Balance, or with one round of Shed.
+enum class RebalanceBy : std::uint8_t { count, work };
+
+// The options of a rebalance that do not concern the planner. The default is that of one which no
+// operator has asked for, as after a join.
+struct RebalanceMode {
+  RebalanceBy measure = RebalanceBy::count;
+  // If it is empty, what would lose its state stays.
+  std::optional<AcceptedLosses> accepted = {};
+
+  bool operator==(const RebalanceMode&) const = default;
+};
+
 // A cluster-wide lock that ensures that only one rebalance runs at a time. It also stores the
 // options of that rebalance, so that another member can continue it if the member that runs it
 // fails.
@@ -118,6 +132,7 @@ struct RebalanceClaim {
   std::string by = {};
   // `max_moves` is the number that remains for a successor. With 0, there is no successor.
   RebalanceOptions options = {};
+  RebalanceMode mode = {};
 
   bool operator==(const RebalanceClaim&) const = default;
 };

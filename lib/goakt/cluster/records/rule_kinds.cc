@@ -3,7 +3,9 @@
 #include <goakt/cluster/records/rules.pb.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <optional>
+#include <vector>
 
 namespace goakt::cluster {
 
@@ -101,15 +103,22 @@ stored_rule::RebalanceClaim rule_message(const RebalanceClaim& claim) {
   message.set_tolerance(claim.options.tolerance);
   message.set_concurrency(claim.options.concurrency);
   message.set_min_age_ms(claim.options.min_age_ms);
+  message.set_is_by_work(claim.mode.measure == RebalanceBy::work);
+  if (claim.mode.accepted)
+    message.set_accepted_losses(1U + static_cast<std::uint32_t>(*claim.mode.accepted));
   return message;
 }
 
 RebalanceClaim rule_in(const stored_rule::RebalanceClaim& message) {
+  RebalanceMode mode{message.is_by_work() ? RebalanceBy::work : RebalanceBy::count};
+  for (const auto known : {AcceptedLosses::none, AcceptedLosses::minor, AcceptedLosses::all})
+    if (message.accepted_losses() == 1U + static_cast<std::uint32_t>(known)) mode.accepted = known;
   return {MemberId(message.owner()),
           message.birthdate(),
           message.by(),
           {message.kind(), message.max_moves(), message.tolerance(), message.concurrency(),
-           message.min_age_ms()}};
+           message.min_age_ms()},
+          mode};
 }
 
 stored_rule::ChangeCount rule_message(const ChangeCount& changes) {

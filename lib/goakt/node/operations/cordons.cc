@@ -1,7 +1,7 @@
 #include "goakt/node/operations/cordons.h"
 
+#include "goakt/cluster/placement/io/current_rules.h"
 #include "goakt/cluster/placement/io/placement_service.h"
-#include "goakt/cluster/placement/io/shared_rules.h"
 
 namespace goakt::operations {
 
@@ -17,7 +17,7 @@ void Cordons::follow_rules() {
 
 coro::Task<OrProblem<void>> Cordons::set_cordoned(bool is_cordoned, const Cause& cause) {
   if (const auto idle = drainer_.check_no_drain(); !idle) co_return idle;
-  const cluster::SharedRules::Change change = [&](cluster::PlacementRules& rules) {
+  const cluster::CurrentRules::Change change = [&](cluster::PlacementRules& rules) {
     if (!is_cordoned) return deps_.rules.own().erase(rules.cordons);
     if (deps_.rules.own().find(rules.cordons) != nullptr) return false;
     rules.cordons[state_.name()] = {cause.reason, cause.by};

@@ -20,7 +20,7 @@ class GOAKT_INTERNAL_API Cordons {
 
   // Both block until the other members know the new state, for a second at most, and succeed if
   // there is nothing to change. A drained node counts as cordoned. Errors: those of
-  // Drainer::check_idle and SharedRules::update.
+  // Drainer::check_idle and CurrentRules::update.
   [[nodiscard]] OrProblem<void> cordon(const Cause& cause);
   [[nodiscard]] OrProblem<void> uncordon(const Cause& cause);
   // Gives this node the weight and the cordon that the rules have for it. On the strand.

@@ -18,7 +18,7 @@ namespace goakt::cluster {
 class ActorMover;
 class CurrentView;
 class PlacementService;
-class SharedRules;
+class CurrentRules;
 }  // namespace goakt::cluster
 
 namespace goakt::dmap {
@@ -47,7 +47,7 @@ struct Dependencies {
   WallTime birthdate;
   cluster::PlacementService& placement;  // must be open
   records::Records& records;
-  cluster::SharedRules& rules;
+  cluster::CurrentRules& rules;
   cluster::ActorMover& mover;
   remote::Client& client;
   const dmap::MapService* map = nullptr;  // null if the store is etcd

@@ -56,7 +56,7 @@ void Maintenance::write_weight(int weight, cluster::PlacementRules& changed) con
 }
 
 coro::Task<OrProblem<void>> Maintenance::store_weight(int weight) {
-  const cluster::SharedRules::Change change = [this, weight](cluster::PlacementRules& changed) {
+  const cluster::CurrentRules::Change change = [this, weight](cluster::PlacementRules& changed) {
     write_weight(weight, changed);
     return true;
   };

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/base/export.h"
+#include "goakt/cluster/placement/io/current_rules.h"
 #include "goakt/cluster/placement/io/placement_service.h"
-#include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/node/operations/cordons.h"
 #include "goakt/node/operations/dependencies.h"
 #include "goakt/node/operations/drainer.h"
@@ -29,7 +29,7 @@ class GOAKT_INTERNAL_API Maintenance {
 
   cluster::PlacementService& placement() { return deps_.placement; }
 
-  cluster::SharedRules& rules() { return deps_.rules; }
+  cluster::CurrentRules& rules() { return deps_.rules; }
 
   StoredSchedules& schedules() { return schedules_; }
 
@@ -42,7 +42,7 @@ class GOAKT_INTERNAL_API Maintenance {
   Rebalancer& rebalancer() { return rebalancer_; }
 
   // Stores the weight of this node in the rules, and calls follow_rules(). Errors: those of
-  // SharedRules::update.
+  // CurrentRules::update.
   [[nodiscard]] OrProblem<void> set_weight(int weight);
   // Makes that change in a copy of the rules.
   void write_weight(int weight, cluster::PlacementRules& changed) const;

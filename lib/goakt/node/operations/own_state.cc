@@ -1,8 +1,8 @@
 #include "goakt/node/operations/own_state.h"
 
 #include "goakt/cluster/members/current_view.h"
+#include "goakt/cluster/placement/io/current_rules.h"
 #include "goakt/cluster/placement/io/placement_service.h"
-#include "goakt/cluster/placement/io/shared_rules.h"
 
 #include <string>
 

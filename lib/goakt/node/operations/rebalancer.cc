@@ -3,8 +3,8 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/cluster/members/current_view.h"
+#include "goakt/cluster/placement/io/current_rules.h"
 #include "goakt/cluster/placement/io/placement_service.h"
-#include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/less_busy_node.h"
 #include "goakt/cluster/placement/load_query.h"
 #include "goakt/cluster/store/keys.h"
@@ -157,14 +157,6 @@ cluster::MoveJob shed_job(const Dependencies& deps, const RebalanceOptions& opti
   return {{.shed = cluster::Shed{options}}, take_inventory, {.concurrency = options.concurrency}};
 }
 
-// Returns the RebalanceOptions::max_moves of the claim. A successor has the default mode, so a
-// rebalance by work or a lossless one leaves no moves, and tick() then starts no successor.
-std::uint64_t moves_of_successor(RebalanceMode mode, std::uint64_t remaining) {
-  return mode.measure == RebalanceBy::count && mode.accepted != cluster::AcceptedLosses::none
-             ? remaining
-             : 0;
-}
-
 }  // namespace
 
 Rebalancer::Rebalancer(const Dependencies& deps, OperationRunner& runner)
@@ -243,24 +235,22 @@ coro::Task<bool> Rebalancer::is_turn_to_resume(const RebalanceClaim& claim) {
 
 OrProblem<OperationPtr> Rebalancer::start(const RebalanceOptions& options, const std::string& by,
                                           const std::string& request_id, RebalanceMode mode) {
-  return runner_.block_on(start_if_idle({.by = by, .options = options}, request_id, mode));
+  return runner_.block_on(start_if_idle({.by = by, .options = options, .mode = mode}, request_id));
 }
 
 coro::Task<OrProblem<OperationPtr>> Rebalancer::start_if_idle(RebalanceClaim wanted,
-                                                              std::string request_id,
-                                                              RebalanceMode mode) {
+                                                              std::string request_id) {
   const auto lock = co_await locks_.acquire(kStartLock, coro::Locks::Mode::exclusive);
   if (is_stopped_) co_return problem(Error(ErrorCode::system_shutting_down));
   if (operation_ && !operation_->has_finished())
     co_return problem(Problem::wrong_state, "a rebalance is running",
                       "goaktctl op get --wait " + operation_->id());
-  auto starting = claim_and_start(std::move(wanted), false, std::move(request_id), mode);
+  auto starting = claim_and_start(std::move(wanted), false, std::move(request_id));
   co_return co_await starting;
 }
 
 coro::Task<OrProblem<OperationPtr>> Rebalancer::claim_and_start(RebalanceClaim wanted, bool resumes,
-                                                                std::string request_id,
-                                                                RebalanceMode mode) {
+                                                                std::string request_id) {
   if (!deps_.view.get().has_quorum()) co_return problem(Error(ErrorCode::cluster_quorum));
   const RebalanceClaim known = deps_.rules.cached()->rebalance;
   Result<OwnerState> owner = OwnerState::gone;
@@ -270,8 +260,7 @@ coro::Task<OrProblem<OperationPtr>> Rebalancer::claim_and_start(RebalanceClaim w
   auto claim = deps_.rules.apply([&](PlacementRules& rules) {
     found = rules.rebalance;
     rules.rebalance = {deps_.view.self_id(), deps_.birthdate.time_since_epoch().count(), wanted.by,
-                       wanted.options};
-    rules.rebalance.options.max_moves = moves_of_successor(mode, wanted.options.max_moves);
+                       wanted.options, wanted.mode};
     if (resumes) return found == wanted;
     return found.owner.empty() || is_own(found) ||
            (found == known && cluster::needs_successor(*owner));
@@ -282,7 +271,7 @@ coro::Task<OrProblem<OperationPtr>> Rebalancer::claim_and_start(RebalanceClaim w
     co_return problem(Problem::wrong_state,
                       "a rebalance is running on " + deps_.view.name_of(found.owner),
                       "goaktctl op list --running --node " + deps_.view.name_of(found.owner));
-  const auto work = [this, options = wanted.options, mode](Operation& operation) {
+  const auto work = [this, options = wanted.options, mode = wanted.mode](Operation& operation) {
     return run(operation, options, mode);
   };
   auto started = runner_.start({"placement.rebalance", "cluster", wanted.by, request_id}, work);
@@ -301,7 +290,7 @@ coro::Task<Status> Rebalancer::renew_claim(std::uint64_t remaining_moves) {
   co_return fail(ErrorCode::request_canceled, "another member has taken over the rebalance");
 }
 
-cluster::SharedRules::Change Rebalancer::release_of_claim() const {
+cluster::CurrentRules::Change Rebalancer::release_of_claim() const {
   return [this](PlacementRules& rules) { return is_own(std::exchange(rules.rebalance, {})); };
 }
 
@@ -312,9 +301,7 @@ coro::Task<Status> Rebalancer::run(Operation& operation, const RebalanceOptions&
                              : balance_job(deps_, options, deps_.clock.now() + kMapSettleTimeout,
                                            operation.stop_token(), /*is_automatic=*/!mode.accepted);
   job.limits.accepted = mode.accepted.value_or(cluster::AcceptedLosses::minor);
-  job.may_move = [&](std::uint64_t moves) {
-    return renew_claim(moves_of_successor(mode, options.max_moves - moves));
-  };
+  job.may_move = [&](std::uint64_t moves) { return renew_claim(options.max_moves - moves); };
   auto moving = run_moves(operation, deps_.placement, std::move(job), {});
   Status ended = co_await moving;
   if (ended && mode.measure == RebalanceBy::count && operation.status().done == 0)

@@ -5,8 +5,8 @@
 #include "goakt/base/export.h"
 #include "goakt/base/problem/problem_details.h"
 #include "goakt/cluster/names/owners.h"
+#include "goakt/cluster/placement/io/current_rules.h"
 #include "goakt/cluster/placement/io/plan_executor.h"
-#include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/node/operations/dependencies.h"
 #include "goakt/node/operations/operation_runner.h"
 #include "goakt/node/operations/operations.h"
@@ -19,24 +19,15 @@
 
 namespace goakt::operations {
 
-// What a rebalance levels: with a cluster::Balance, or with one round of cluster::Shed.
-enum class RebalanceBy : std::uint8_t { count, work };
-
-// The options of a rebalance that only the member that runs it knows. The default is that of one
-// which no operator attends: after a join, or in the place of a member that has failed.
-struct RebalanceMode {
-  RebalanceBy measure = RebalanceBy::count;
-  // If it is empty, what would lose its state stays.
-  std::optional<cluster::AcceptedLosses> accepted = {};
-};
+using cluster::RebalanceBy;
+using cluster::RebalanceMode;
 
 // Runs rebalances, which move actors between members to even out their load. Only one rebalance
 // runs in a cluster at a time, because it must hold a cluster-wide lock, cluster::RebalanceClaim.
 //
 // If the member that runs a rebalance fails or stops making progress, another member waits for
 // cluster::standby_delay(), and then continues the rebalance as a new operation, with the options
-// that are stored in the lock. The options in RebalanceMode are not stored there. So the other
-// member loses no state, and only releases the lock of a rebalance by work or of a lossless one.
+// that are stored in the lock.
 //
 // Thread-safe, except that tick() and stop() must run on the strand of the OperationRunner.
 class GOAKT_INTERNAL_API Rebalancer {
@@ -70,7 +61,7 @@ class GOAKT_INTERNAL_API Rebalancer {
  private:
   bool is_own(const cluster::RebalanceClaim& claim) const;
   // Returns the change of the rules that removes a claim of this node.
-  cluster::SharedRules::Change release_of_claim() const;
+  cluster::CurrentRules::Change release_of_claim() const;
 
   // -- On the strand.
   // Errors: those of the store.
@@ -78,11 +69,10 @@ class GOAKT_INTERNAL_API Rebalancer {
   // Returns true if the claim has needed a successor for this node's standby_delay().
   coro::Task<bool> is_turn_to_resume(const cluster::RebalanceClaim& claim);
   coro::Task<OrProblem<OperationPtr>> start_if_idle(cluster::RebalanceClaim wanted,
-                                                    std::string request_id, RebalanceMode mode);
+                                                    std::string request_id);
   // With `resumes`, `wanted` must still be the claim in the store. Requires the lock.
   coro::Task<OrProblem<OperationPtr>> claim_and_start(cluster::RebalanceClaim wanted, bool resumes,
-                                                      std::string request_id,
-                                                      RebalanceMode mode = {});
+                                                      std::string request_id);
   coro::Task<Status> run(Operation& operation, const cluster::RebalanceOptions& options,
                          RebalanceMode mode);
   // Checks that the rebalance may continue, and records how many moves a successor may make.

@@ -8,7 +8,7 @@
 #include "goakt/base/formats/stored_cron.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/members/current_view.h"
-#include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/placement/io/current_rules.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/remote/peer_client.h"
@@ -230,7 +230,7 @@ coro::Task<Status> StoredSchedules::remove_finished(const std::vector<std::strin
       finished.emplace(reference, progress.rule);
   }
   if (finished.empty()) co_return Status();
-  const cluster::SharedRules::Change remove = [&finished](cluster::PlacementRules& rules) {
+  const cluster::CurrentRules::Change remove = [&finished](cluster::PlacementRules& rules) {
     std::erase_if(finished, [&](const auto& one) {
       const auto current = rules.schedules.find(one.first);
       return current == rules.schedules.end() || current->second != one.second;

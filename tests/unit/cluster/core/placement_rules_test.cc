@@ -1,7 +1,7 @@
 #include "goakt/cluster/placement/placement_rules.h"
 
+#include "goakt/cluster/placement/io/current_rules.h"
 #include "goakt/cluster/placement/io/former_rules.h"
-#include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/records/roll.h"
 #include "record_members.h"
 
@@ -20,7 +20,7 @@ struct RulesMember {
   explicit RulesMember(Members& members) : all(members), member(members.add()) {}
 
   Result<bool> change(const std::function<void(PlacementRules&)>& edit) {
-    const cluster::SharedRules::Change always = [&](PlacementRules& rules) {
+    const cluster::CurrentRules::Change always = [&](PlacementRules& rules) {
       edit(rules);
       return true;
     };
@@ -37,7 +37,7 @@ struct RulesMember {
 
   Members& all;
   const Members::Member member;
-  cluster::SharedRules shared{member.records, {}, cluster::FormerRules(nullptr, {})};
+  cluster::CurrentRules shared{member.records, {}, cluster::FormerRules(nullptr, {})};
 };
 
 TEST_CASE("all members read the rules as they were written") {
@@ -46,7 +46,11 @@ TEST_CASE("all members read the rules as they were written") {
   const PlacementRules written{
       .policies = {{"cart", {Strategy::weighted, "api", {"n1"}, 2, {{"a"}, {"b"}, true}}}},
       .pins = {{"cart-7", "n2"}},
-      .rebalance = {"a:1", 3, "alice", {"cart", 4, 5, 6, 7}},
+      .rebalance = {"a:1",
+                    3,
+                    "alice",
+                    {"cart", 4, 5, 6, 7},
+                    {cluster::RebalanceBy::work, cluster::AcceptedLosses::none}},
       .revision = 1,
       .weights = {{"n1", 0}},
       .cordons = {{"n2", {"disk\xff", "bob"}}},

@@ -6,7 +6,7 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/members/current_view.h"
-#include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/placement/io/current_rules.h"
 #include "goakt/cluster/placement/spawn.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/timing.h"

@@ -13,9 +13,9 @@
 #include "goakt/cluster/names/address_cache.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/names/registry.h"
+#include "goakt/cluster/placement/io/current_rules.h"
 #include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/placed_grain.h"
-#include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/less_busy_node.h"
 #include "goakt/cluster/placement/spawn.h"
 #include "goakt/cluster/timing.h"
@@ -363,7 +363,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
         .random = shard_of(id).random,
         .recent_starts = recent_starts_,
         .members = [&view, is_candidate] { return hosts_of(view, is_candidate); },
-        .rules = std::bind_front(&SharedRules::cached, cluster.rules),
+        .rules = std::bind_front(&CurrentRules::cached, cluster.rules),
         .count_here = [this](const std::string&) { return ++own_count_; },
         .start =
             [this, id, cause, go_record, attempts](const Member& member, Callback<void> done) {

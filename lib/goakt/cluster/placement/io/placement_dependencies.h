@@ -26,7 +26,7 @@ class GrainHandOver;
 class KnownSingletons;
 class MemberStates;
 class Registry;
-class SharedRules;
+class CurrentRules;
 class Store;
 
 // The cluster components that are passed to a member's placement classes. Those classes include
@@ -38,7 +38,7 @@ struct PlacementDependencies {
   std::shared_ptr<Registry> registry = {};
   std::shared_ptr<ActorDirectory> directory = {};
   std::shared_ptr<const MemberStates> states = {};
-  std::shared_ptr<const SharedRules> rules = {};
+  std::shared_ptr<const CurrentRules> rules = {};
   std::shared_ptr<GrainHandOver> hand_over = {};
   std::shared_ptr<KnownSingletons> singletons = {};
   std::shared_ptr<DepartedGoNodes> departed_go_nodes = {};

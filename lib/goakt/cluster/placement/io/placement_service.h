@@ -33,7 +33,7 @@ namespace goakt::cluster {
 class ActorMover;
 class GrainHandOver;
 struct PlacementDependencies;
-class SharedRules;
+class CurrentRules;
 class Store;
 
 // Connects the planning and execution of actor moves, as in a drain or a rebalance, to the cluster.
@@ -50,7 +50,7 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
     const CurrentView& view;
     remote::Client& client;
     Store& store;
-    const SharedRules& rules;
+    const CurrentRules& rules;
     Directory& directory;
     ActorMover& mover;
     GrainHandOver& hand_over;
@@ -79,7 +79,7 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   ClusterView view() const;
   // As CurrentView::name_of(), but also for a ForeignMember.
   std::string name_of(const MemberId& id) const;
-  // Returns SharedRules::cached(), or no rules unless the service is open.
+  // Returns CurrentRules::cached(), or no rules unless the service is open.
   std::shared_ptr<const PlacementRules> rules() const;
 
   // Returns the inventory for a Vacate of these actors, or of the grains of this node. The members

@@ -11,9 +11,9 @@
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/names/io/crash_check.h"
 #include "goakt/cluster/names/registry.h"
+#include "goakt/cluster/placement/io/current_rules.h"
 #include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/relocator.h"
-#include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/planner.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/peer_client.h"
@@ -60,7 +60,7 @@ RelocationService::~RelocationService() = default;
 RelocatorOptions RelocationService::relocator_options() {
   RelocatorOptions options;
   options.view = std::bind_front(&CurrentView::get, cluster_.view);
-  options.rules = std::bind_front(&SharedRules::cached, cluster_.rules);
+  options.rules = std::bind_front(&CurrentRules::cached, cluster_.rules);
   options.trusts_gossip = cluster_.authority->trusts_gossip();
   options.departed_go_nodes = cluster_.departed_go_nodes;
   options.singletons = cluster_.singletons;

@@ -86,7 +86,7 @@ Prepared prepare_rule_change(const RuleChange& change, const operations::LocalNo
                              telemetry::EventLog& events, const Request& request, Fields& fields) {
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
-  cluster::SharedRules& shared = node.registry()->maintenance.rules();
+  cluster::CurrentRules& shared = node.registry()->maintenance.rules();
   const auto current = shared.read();
   if (!current) return problem(current.error());
   PlacementRules copy = *current;

@@ -57,7 +57,7 @@ cluster::PlacementRules rules_with_schedules(const Request& request,
   // If all members are asked, only the one with the client reports what they have in common.
   if (node.registry() == nullptr || (request.is_forwarded && !request.has_query("node"))) return {};
   constexpr std::chrono::seconds kRulesTimeout{2};
-  cluster::SharedRules& rules = node.registry()->maintenance.rules();
+  cluster::CurrentRules& rules = node.registry()->maintenance.rules();
   return coro::block_on([&] { return rules.fetch(); }, kRulesTimeout).value_or(*rules.cached());
 }
 

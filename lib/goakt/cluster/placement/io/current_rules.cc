@@ -1,4 +1,4 @@
-#include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/placement/io/current_rules.h"
 
 #include "goakt/base/async/block_on.h"
 
@@ -6,13 +6,14 @@
 
 namespace goakt::cluster {
 
-PlacementRules SharedRules::Decoded::rules_in(const records::Snapshot& snapshot) const {
+PlacementRules CurrentRules::Decoded::rules_in(const records::Snapshot& snapshot) const {
   State known = state.get();
   known.rules.follow(known.snapshot, snapshot);
   return std::move(known.rules);
 }
 
-SharedRules::SharedRules(std::shared_ptr<records::Records> store, OwnRules own, FormerRules former)
+CurrentRules::CurrentRules(std::shared_ptr<records::Records> store, OwnRules own,
+                           FormerRules former)
     : records_(std::move(store)),
       own_(std::move(own)),
       former_(std::move(former)),
@@ -27,21 +28,21 @@ SharedRules::SharedRules(std::shared_ptr<records::Records> store, OwnRules own, 
   records_->follow(keep);
 }
 
-Result<PlacementRules> SharedRules::read() {
+Result<PlacementRules> CurrentRules::read() {
   return coro::block_on([&] { return fetch(); });
 }
 
-coro::Task<Result<PlacementRules>> SharedRules::fetch() {
+coro::Task<Result<PlacementRules>> CurrentRules::fetch() {
   auto fetching = records_->fetch();
   GOAKT_CO_TRY(const records::Snapshot snapshot, co_await fetching);
   co_return decoded_->rules_in(snapshot);
 }
 
-Result<bool> SharedRules::update(const Change& change) {
+Result<bool> CurrentRules::update(const Change& change) {
   return coro::block_on([&] { return apply(change); });
 }
 
-coro::Task<Result<bool>> SharedRules::apply(Change change) {
+coro::Task<Result<bool>> CurrentRules::apply(Change change) {
   bool is_wanted = false;
   const records::Records::Change fill = [&](records::Transaction& transaction) {
     const PlacementRules before = decoded_->rules_in(transaction.base());

@@ -16,11 +16,11 @@ namespace goakt::cluster {
 
 // Presents the records of policies, pins, weights, cordons, schedules and the rebalance as one
 // PlacementRules. It keeps them decoded, because each choice of a node reads them. Thread-safe.
-class GOAKT_INTERNAL_API SharedRules {
+class GOAKT_INTERNAL_API CurrentRules {
  public:
   using Change = std::function<bool(PlacementRules&)>;
 
-  SharedRules(std::shared_ptr<records::Records> store, OwnRules own, FormerRules former);
+  CurrentRules(std::shared_ptr<records::Records> store, OwnRules own, FormerRules former);
 
   const OwnRules& own() const { return own_; }
 
