@@ -1175,7 +1175,7 @@ components:
       description: All losses of one kind.
       required: [what, certain, count, summary, items]
       properties:
-        what: {type: string, x-extensible-enum: [state, child, messages, grains, stopped, unknown, respawn]}
+        what: {type: string, x-extensible-enum: [state, child, messages, timer, grains, stopped, unknown, respawn]}
         certain: {type: boolean, description: false for unknown and respawn}
         count: {type: integer, minimum: 1, description: of actors or grains}
         summary: {type: string, description: a phrase for people}

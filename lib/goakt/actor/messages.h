@@ -32,7 +32,8 @@ struct Terminated {
   std::string path;
   // The time of the stop, by the wall clock.
   WallTime terminated_at;
-  // The new address of an actor that has moved to another node. Empty if it has ended.
+  // Empty if the actor has ended. A watch follows an actor that moves, except from a node outside
+  // of a cluster, which gets the new address here.
   std::string moved_to = {};
   // The address as it was passed to ReceiveContext::watch; otherwise, the handle of the child.
   Ref actor = {};

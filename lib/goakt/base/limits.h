@@ -20,6 +20,7 @@
   X(open_asks, refused) \
   X(router_messages, refused) \
   X(forwarders, evicted) \
+  X(awaited_children, refused) \
   X(unused_handles, evicted) \
   X(kept_handles, evicted) \
   X(handles, refused) \

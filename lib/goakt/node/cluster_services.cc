@@ -497,7 +497,6 @@ cluster::PlacementDependencies ClusterServices::placement_dependencies() const {
           .departed_go_nodes = departed_go_nodes_,
           .authority = environment_.authority,
           .router = environment_.router,
-          .make_actor = std::bind_front(&plugin::make_actor, std::cref(kinds_)),
           .log = log_,
           .on_event = add_event_,
           .balances_work = settings_.get(config::kClusterBalanceWork)};

@@ -3,6 +3,8 @@
 #include "goakt/actor/quarantine/construction.h"
 #include "goakt/actor/system.h"
 #include "goakt/remote/internal/actor_spec.h"
+#include "goakt/remote/internal/payloads.h"
+#include "goakt/remote/peer_client.h"
 
 #include <utility>
 
@@ -34,6 +36,28 @@ MakeChild child_maker(ActorSystem& system, MakeActor make_actor) {
     }
     return prepare_spawn(std::move(spec), std::move(kind), requested);
   };
+}
+
+MoveServices move_services(const std::shared_ptr<Client>& client) {
+  const std::weak_ptr<Client> weak = client;
+  MoveServices services;
+  services.encode = [weak](const Message& message) -> Result<std::string> {
+    const auto remoting = weak.lock();
+    if (!remoting) return fail(ErrorCode::remoting_disabled);
+    GOAKT_TRY(const wire::OutgoingPayload payload, encode(remoting->serializers(), message));
+    return payload.to_string();
+  };
+  services.decode = [weak](std::string_view payload) -> Result<Message> {
+    const auto remoting = weak.lock();
+    if (!remoting) return fail(ErrorCode::remoting_disabled);
+    return decode(remoting->serializers(), payload, wire::UnknownTypes::keep);
+  };
+  services.pid_of = [weak](const Address& address) -> Result<Pid> {
+    const auto remoting = weak.lock();
+    if (!remoting) return fail(ErrorCode::remoting_disabled);
+    return remoting->pid_of(address);
+  };
+  return services;
 }
 
 }  // namespace goakt::remote

@@ -6,6 +6,7 @@
 #include "goakt/base/result.h"
 
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -22,5 +23,10 @@ GOAKT_INTERNAL_API Result<std::string> encode_child_options(const SpawnOptions& 
 
 // Returns the function that creates children from the kinds of `make_actor`, which may be empty.
 GOAKT_INTERNAL_API MakeChild child_maker(ActorSystem& system, MakeActor make_actor);
+
+class Client;
+
+// Returns the services of a node that reaches others through `client`, for as long as that exists.
+GOAKT_INTERNAL_API MoveServices move_services(const std::shared_ptr<Client>& client);
 
 }  // namespace goakt::remote

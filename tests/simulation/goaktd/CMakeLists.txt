@@ -111,9 +111,9 @@ goakt_planted_fault(descendants-not-sent cluster/placement/mover.cc
 goakt_planted_fault(snapshot-of-child-ignored ${arrival}
   "names::is_same_type(found->second.kind, child.kind->name)" "false" --rebalance-and-drain)
 goakt_planted_fault(grandchildren-not-started ${arrival}
-  "start_children(child, *place)" "void()" --drain-with-failing-target)
+  "start_children(child, tree, path)" "void()" --drain-with-failing-target)
 goakt_planted_fault(resumed-without-descendants actor/ports/move.cc
-  "std::move(departure->descendants)" "std::vector<Descendant>()" --target-of-tree-dies)
+  "continue_here(below)" "end_stopped(below)" --target-of-tree-dies)
 goakt_planted_fault(evacuated-without-descendants cluster/placement/packed_tree.cc
   "!target.abilities.moves_actors" "true" --evacuation-of-tree)
 

@@ -230,7 +230,6 @@ struct Member {
       if (script.fails_to_make) return fail(ErrorCode::type_not_registered);
       return make_ledger(defaults);
     };
-    const remote::MakeActor make_actor = serving.make_actor;
     serving.kinds = [this] {
       return std::vector<std::string>{script.has_kind ? "ledger" : "other"};
     };
@@ -257,7 +256,6 @@ struct Member {
             .client = client,
             .store = store,
             .directory = directory,
-            .make_actor = make_actor,
             .on_event = [this](std::string_view type, const std::string&, const std::string& text) {
               MutexLock lock(mutex);
               if (type == "actor.warning") warned += text;

@@ -10,6 +10,7 @@
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/timers/own_timers.h"
 #include "goakt/base/checked_time.h"
 
 #include <algorithm>
@@ -170,7 +171,8 @@ void deactivate_in_turn(Cell& cell, Duration grace) {
 
 void displace_grain(const Pid& grain, Duration grace) {
   post(grain, [grace](Cell& cell) {
-    begin_deactivation(cell, grace, grain_kind_of(cell).factory.options.eager);
+    begin_deactivation(cell, grace,
+                       grain_kind_of(cell).factory.options.eager || has_movable_timer(cell));
   });
 }
 

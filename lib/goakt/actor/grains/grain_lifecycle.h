@@ -30,8 +30,8 @@ bool has_ended_in_vain(const Cell& cell);
 void request_deactivation(const Pid& grain, Duration grace);
 // The same in the grain's own turn, so that it handles no message in between.
 void deactivate_in_turn(Cell& cell, Duration grace);
-// As request_deactivation(), for a grain that must leave this node. If it is eager, an
-// ActivateGrain follows its mailbox.
+// As request_deactivation(), for a grain that must leave this node. If it is eager, or has
+// timers that can move, an ActivateGrain follows its mailbox.
 void displace_grain(const Pid& grain, Duration grace);
 // The same, but with an ActivateGrain for any grain.
 void reactivate_grain(const Pid& grain, Duration grace);

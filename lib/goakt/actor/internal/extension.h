@@ -58,6 +58,7 @@ struct StartTries {
   std::uint32_t timer = 0;  // id of the timer that starts the next try
   // Set after a move that has failed. Another move takes this snapshot along.
   std::shared_ptr<const Arrival> after_move;
+  bool keeps_object = false;    // after such a move; then there is no PostStart either
   bool is_activation = false;   // the first start of a grain
   bool has_met_outage = false;  // since the last check of the activation timeout
 };
@@ -136,7 +137,7 @@ struct CellExtension {
   // lock of this actor's child list.
   std::size_t pending_children = 0;
   std::uint32_t stop_round = 0;
-  // The last restart has left children from outside running. Written under the same lock.
+  // The last restart or move has left children in the tree. Written under the same lock.
   bool has_spared_children = false;
   bool has_run_post_stop = false;  // and the stop waits only for those children
 

@@ -319,12 +319,17 @@ class MoveHooks : public Feature {
   // post_stop has run for the move. The feature continues with leave_after_move(), begin_start() or
   // end_stopped() of lifecycle.h.
   virtual void on_stopped_for_move(Cell& cell) = 0;
-  // Takes the place of begin_stop() for an actor that stops for a move, or has moved.
+  // Takes the place of begin_stop() for an actor that stops for a move, or has moved. With
+  // StopMode::move, it is a child of an actor that stops for a move.
   virtual void stop(Cell& cell, StopMode mode, CompletionPtr completion) = 0;
   // Returns where an actor with the flag kMoved runs now.
   virtual const std::string& new_address(const Cell& cell) const = 0;
   // Gives the new object what the former one has saved. May throw.
   virtual Status restore(Cell& cell, const Arrival& arrival) = 0;
+  // Returns true if it has taken a control message, which the actor must not handle now.
+  virtual bool take_notice(Cell& cell, Envelope* notice) = 0;
+  // Returns a handle for Terminated::moved_to, or an empty one if the watch cannot follow.
+  virtual Pid find_moved(Cell& watcher, std::string_view address) = 0;
 
   // Returns what a child that is about to start has brought along, or null. Costs one load unless
   // descendants of an actor that has moved are waiting.

@@ -26,7 +26,8 @@
 //     stop, passivate  → leave: empties the mailbox, removes the actor from the tree and releases
 //                        its cell
 //     restart          → begin_start (start.cc): the mailbox waits
-//     move             → MoveHooks::on_stopped_for_move: the same
+//     move             → MoveHooks::on_stopped_for_move: the same; the children stop in this way
+//                        too, and stay in the tree
 
 namespace goakt::internal {
 
@@ -53,7 +54,8 @@ bool stop_children(Cell& cell, std::uint32_t flags) {
     x.pending_children = children.size();
   }
   for (const Pid& child : children)
-    post(child, [](Cell& c) {
+    post(child, [flags](Cell& c) {
+      if (flags == kStoppedForMove) return c.system->hooks.moves->stop(c, StopMode::move, nullptr);
       if (!c.has(kMoved)) begin_stop(c, StopMode::stop, nullptr);
     });
   return !children.empty();
@@ -61,19 +63,21 @@ bool stop_children(Cell& cell, std::uint32_t flags) {
 
 void leave(Cell& cell);
 
-// Removes a child that has stopped from the tree. Continues the stop of the parent if this was the
-// last child that it waits for.
-void child_stopped(Cell& child) {
+// Continues the stop of the parent if this was the last child that it waits for. Unless the child
+// has only stopped for a move, it leaves the tree.
+void child_stopped(Cell& child, bool stays = false) {
   System& system = *child.system;
   Cell& parent = *child.parent;
   const Pid parent_pid = pid_of(parent);
   std::uint32_t round;
   {
     SpinLockGuard lock(system.children_lock(parent));
-    (child.previous_sibling != nullptr ? child.previous_sibling->next_sibling
-                                       : parent.first_child) = child.next_sibling;
-    if (child.next_sibling != nullptr)
-      child.next_sibling->previous_sibling = child.previous_sibling;
+    if (!stays) {
+      (child.previous_sibling != nullptr ? child.previous_sibling->next_sibling
+                                         : parent.first_child) = child.next_sibling;
+      if (child.next_sibling != nullptr)
+        child.next_sibling->previous_sibling = child.previous_sibling;
+    }
     CellExtension* of_parent = extension_or_null(parent);
     if (of_parent == nullptr || of_parent->pending_children == 0) return;
     if (of_parent->has_spared_children && child.has(kFromOutside)) return;
@@ -152,7 +156,7 @@ void unregister(Cell& cell, const std::string& path) {
 
 // Ends the actor. Afterwards its cell may serve another one.
 void leave(Cell& cell) {
-  // A restart has failed, or has become a stop.
+  // A restart or a move has failed, or has become a stop.
   if (CellExtension* const x = extension_or_null(cell); x != nullptr && x->has_spared_children) {
     x->has_run_post_stop = true;
     if (stop_children(cell, kStopping)) return;
@@ -199,6 +203,18 @@ void change_stop(Cell& cell, StopMode mode, CompletionPtr completion) {
   leave(cell);  // post_stop has run
 }
 
+// The timers and the watches of the actor stay until it is known where it continues.
+void finish_stop_for_move(Cell& cell, CellExtension& x) {
+  x.start.reset();
+  {
+    SpinLockGuard lock(cell.system->children_lock(cell));
+    x.has_spared_children = true;
+  }
+  const bool is_descendant = !is_top_level(cell);
+  cell.system->hooks.moves->on_stopped_for_move(cell);
+  if (is_descendant) child_stopped(cell, /*stays=*/true);
+}
+
 std::uint32_t flags_of(StopMode mode) {
   switch (mode) {
     case StopMode::restart:
@@ -242,7 +258,24 @@ void begin_stop(Cell& cell, StopMode mode, CompletionPtr completion) {
   if (!waits) finish_stop(cell);
 }
 
+void stop_for_move(Cell& cell) {
+  CellExtension& x = extension_of(cell);
+  // A restart that is in progress ends here.
+  if (x.start) ++x.start->timer;
+  finish_all(std::exchange(x.completions, {}), Error(ErrorCode::relocation_in_progress));
+  {
+    SpinLockGuard lock(cell.system->children_lock(cell));
+    ++x.stop_round;
+  }
+  cell.masked &= static_cast<std::uint8_t>(~kMaskStopping);
+  begin_stop(cell, StopMode::move, nullptr);
+}
+
 void finish_stop(Cell& cell) {
+  // An actor that moves before it has started again has had its post_stop.
+  if (CellExtension* const x = extension_or_null(cell);
+      x != nullptr && x->start && x->stop_mode == StopMode::move)
+    return finish_stop_for_move(cell, *x);
   if (Transactions* const transactions = transactions_of(cell);
       transactions && !transactions->drain())
     return;
@@ -252,19 +285,19 @@ void finish_stop(Cell& cell) {
     cell.system->observe_failure(cell, x.stop_error->clone().while_doing("post_stop"));
     cell.system->log_failure(cell, "post_stop", *x.stop_error);
   }
-  end_life(cell);
-  const CellExtension* x = extension_or_null(cell);
+  CellExtension* const x = extension_or_null(cell);
   const StopMode mode = x == nullptr ? StopMode::stop : x->stop_mode;
+  if (mode == StopMode::move) return finish_stop_for_move(cell, *x);
+  end_life(cell);
   if (mode == StopMode::restart)
     begin_start(cell);
-  else if (mode == StopMode::move)
-    cell.system->hooks.moves->on_stopped_for_move(cell);
   else
     leave(cell);
 }
 
 void end_stopped(Cell& cell) {
   cell.flags.fetch_or(kStopping, std::memory_order_release);
+  end_life(cell);
   leave(cell);
 }
 

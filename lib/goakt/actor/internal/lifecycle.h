@@ -30,6 +30,8 @@ void request_stop(const Pid& pid, StopMode mode, CompletionPtr completion);
 
 // Stops the children, then the actor. A stop that is already in progress may change its mode.
 void begin_stop(Cell& cell, StopMode mode, CompletionPtr completion);
+// As begin_stop() with StopMode::move, which also takes the place of a restart in progress.
+void stop_for_move(Cell& cell);
 // Continues a stop or a restart when all children have stopped.
 void finish_stop(Cell& cell);
 // Ends an actor whose post_stop has run for a restart or a move.
@@ -71,7 +73,8 @@ void send_post_start(Cell& cell);
 // Records for tools since when and why the actor is in its state.
 void record_state(Cell& cell, std::string_view reason);
 // Creates the object again and calls its pre_start, until that succeeds or the tries are used up.
-void begin_start(Cell& cell);
+// See StartTries for `keeps_object`.
+void begin_start(Cell& cell, bool keeps_object = false);
 // The same for the first start of a grain.
 void begin_activation(Cell& cell);
 // Cancels the attempt of a restart that is waiting, and makes another one.

@@ -33,6 +33,7 @@ void post_notice(const Pid& to, Message notice, std::uint64_t origin) {
 
 void NamedWatches::add(Cell& cell, const Ref& target) {
   if (const Pid* const actor = target.handle()) {
+    if (by_target_.contains(target)) return;
     const auto known = by_actor_.find(*actor);
     if (known == by_actor_.end()) return watch(cell, *actor);
     if (std::ranges::count(known->second, target) == 0) known->second.push_back(target);
@@ -102,17 +103,38 @@ void NamedWatches::on_found(Cell& cell, const Ref& target, const Pid& actor,
 
 void NamedWatches::remove(Cell& cell, const Ref& target) {
   Pid actor;
-  if (target.handle() != nullptr)
-    actor = *target.handle();
-  else if (const auto known = by_target_.extract(target))
+  if (const auto known = by_target_.extract(target))
     actor = known.mapped().actor;
+  else if (target.handle() != nullptr)
+    actor = *target.handle();
   const auto known = by_actor_.find(actor);
   if (known == by_actor_.end()) return unwatch(cell, actor);
   std::vector<Ref>& targets = known->second;
   std::erase(targets, target);
   if (targets.empty()) unwatch(cell, actor);
-  if (targets.empty() || (targets.size() == 1 && targets[0].handle() != nullptr))
-    by_actor_.erase(known);
+  if (targets.empty() || (targets.size() == 1 && targets[0] == Ref(actor))) by_actor_.erase(known);
+}
+
+void NamedWatches::adopt(Cell& cell, const Watched& watched) {
+  const auto& [target, actor] = watched;
+  if (actor == pid_of(cell) || by_target_.contains(target)) return;
+  std::vector<Ref>& targets = by_actor_[actor];
+  if (targets.empty() && extension_of(cell).watched.contains(actor)) targets.emplace_back(actor);
+  // The old and the new handle of an actor are one watch.
+  if (target.handle() != nullptr && std::ranges::count(targets, Ref(actor)) != 0) return;
+  if (target != Ref(actor)) by_target_.emplace(target, Watch{0, actor});
+  targets.push_back(target);
+  watch(cell, actor);
+}
+
+std::vector<Watched> NamedWatches::list(const Cell& cell) const {
+  std::vector<Watched> all;
+  for (const auto& [target, known] : by_target_) all.push_back({target, known.actor});
+  for (const Pid& actor : extension_or_null(cell)->watched.list())
+    if (const auto known = by_actor_.find(actor);
+        known == by_actor_.end() || std::ranges::count(known->second, Ref(actor)) != 0)
+      all.push_back({actor, actor});
+  return all;
 }
 
 std::vector<Ref> NamedWatches::take(const Pid& ended) {
@@ -149,13 +171,33 @@ void unwatch_address(Cell& cell, const Ref& target) {
   watches != nullptr ? watches->remove(cell, target) : unwatch(cell, *target.handle());
 }
 
+std::vector<Watched> watches_of(const Cell& cell) {
+  if (extension_or_null(cell) == nullptr) return {};
+  const NamedWatches* const watches = named_watches_or_null(cell);
+  return watches != nullptr ? watches->list(cell) : NamedWatches().list(cell);
+}
+
+void continue_watch(Cell& cell, const Watched& watched) {
+  CellExtension& x = extension_of(cell);
+  if (!x.named_watches) x.named_watches = std::make_unique<NamedWatches>();
+  x.named_watches->adopt(cell, watched);
+}
+
 bool accept_terminated(Cell& cell, Envelope& notice) {
   Terminated& terminated = *static_cast<Terminated*>(notice.value());
   if (terminated.actor) return true;  // Its watch has ended already.
   const Pid ended = sender_of(notice.origin);
+  const bool has_moved = !terminated.moved_to.empty();
+  if (has_moved && !extension_of(cell).watched.contains(ended)) return false;
   if (!end_watch(cell, ended)) return false;
   NamedWatches* const watches = named_watches_or_null(cell);
   const std::vector<Ref> targets = watches != nullptr ? watches->take(ended) : std::vector<Ref>();
+  if (const Pid moved =
+          has_moved ? cell.system->hooks.moves->find_moved(cell, terminated.moved_to) : Pid()) {
+    if (targets.empty()) continue_watch(cell, {ended, moved});
+    for (const Ref& target : targets) continue_watch(cell, {target, moved});
+    return false;
+  }
   for (std::size_t i = 1; i < targets.size(); ++i) {
     terminated.actor = targets[i];
     post_notice(pid_of(cell), Message::of(terminated), notice.origin);

@@ -19,8 +19,14 @@
 // watch arrives.
 namespace goakt::internal {
 
-// The death watches that one actor holds on actor names and grain ids, as opposed to handles. It is
-// stored in CellExtension::named_watches.
+// One death watch: the address that the watcher has given, and the actor to which it leads now.
+struct Watched {
+  Ref target;
+  Pid actor;  // empty during a lookup
+};
+
+// The death watches that one actor holds on actor names and grain ids, and on handles whose actors
+// have moved to another node. It is stored in CellExtension::named_watches.
 class NamedWatches {
  public:
   // Begin and end the watch of an address in any form. Both are idempotent.
@@ -29,6 +35,12 @@ class NamedWatches {
 
   // Ends the lookup of `target`, unless it has ended. An empty handle makes it end in Terminated.
   void on_found(Cell& cell, const Ref& target, const Pid& actor, std::string_view activation = {});
+
+  // Continues a watch with another handle, after the watcher or the actor has moved.
+  void adopt(Cell& cell, const Watched& watched);
+
+  // Returns all watches of the cell, also those of plain handles.
+  std::vector<Watched> list(const Cell& cell) const;
 
   bool contains(const Pid& actor) const { return by_actor_.contains(actor); }
 
@@ -48,8 +60,8 @@ class NamedWatches {
 
   std::uint64_t lookups_ = 0;
   std::unordered_map<Ref, Watch> by_target_;
-  // Invariant: These actors are in CellExtension::watched. Each list has a name or a grain, and
-  // also the handle if that is watched as well.
+  // Invariant: These actors are in CellExtension::watched. Each list has the addresses that lead to
+  // the actor, among them its handle if that is watched as well.
   std::unordered_map<Pid, std::vector<Ref>> by_actor_;
 };
 
@@ -57,8 +69,12 @@ class NamedWatches {
 void watch_address(Cell& cell, const Ref& target);
 void unwatch_address(Cell& cell, const Ref& target);
 
+// NamedWatches::list and NamedWatches::adopt.
+std::vector<Watched> watches_of(const Cell& cell);
+void continue_watch(Cell& cell, const Watched& watched);
+
 // Ends the watch that a Terminated reports, and sets Terminated::actor. Returns false if the
-// message must be ignored.
+// message must be ignored, for example because the watch follows an actor that has moved.
 bool accept_terminated(Cell& cell, Envelope& notice);
 
 // Returns true if the message is a WatchGrain or its reply, which has then been acted on.

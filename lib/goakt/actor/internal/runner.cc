@@ -400,6 +400,8 @@ void Runner::handle_control(Cell& cell, Envelope* message) {
     cell.system->passivator.resumed(cell);
   } else if (handle_grain_lookup(cell, *message)) {
     discard_control(message);
+  } else if (cell.system->hooks.moves->take_notice(cell, message)) {
+    return;
   } else if ((cell.masked & kMaskStopping) != 0 ||
              ((cell.masked & kMaskRestarting) != 0 && cell.factory != nullptr)) {
     discard_control(message);  // the object is ending, nothing handles its notices any more
@@ -408,7 +410,7 @@ void Runner::handle_control(Cell& cell, Envelope* message) {
     if (message->type == &message_type<Terminated>() && !accept_terminated(cell, *message))
       return discard_control(message);
     if (Pause& pause = cell.system->pause; pause.has_begun()) pause.hold(cell);
-    // A descendant that is held for a move may have saved its snapshot (tree_walk.h).
+    // A tree that has moved here is held until the move is certain (arrived_trees.h).
     const bool is_held = (cell.masked & kMaskDeparting) != 0 && !cell.has(kDeparting | kGrain);
     if ((cell.masked & kMaskSuspended) != 0)
       discard_control(message);  // notices go to running actors only

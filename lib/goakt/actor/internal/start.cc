@@ -273,16 +273,19 @@ void return_stash(Cell& cell) {
   x.stash_size.store(0, std::memory_order_relaxed);
 }
 
-void begin_start(Cell& cell) {
+void begin_start(Cell& cell, bool keeps_object) {
   CellExtension& x = extension_of(cell);
-  // Before the new object is made, because it may need what the old one holds, such as a file.
-  // An actor without a factory comes here after a move that has failed.
-  if (cell.factory != nullptr) delete std::exchange(cell.actor, nullptr);
-  if (x.original != nullptr) cell.behaviour = x.original;
-  x.behaviours.clear();
-  x.has_other_behaviour.store(false, std::memory_order_relaxed);
+  if (!keeps_object) {
+    // Before the new object is made, because it may need what the old one holds, such as a file.
+    // An actor without a factory comes here after a move that has failed.
+    if (cell.factory != nullptr) delete std::exchange(cell.actor, nullptr);
+    if (x.original != nullptr) cell.behaviour = x.original;
+    x.behaviours.clear();
+    x.has_other_behaviour.store(false, std::memory_order_relaxed);
+  }
   StartTries tries;
   tries.after_move = x.arrival;
+  tries.keeps_object = keeps_object;
   if (cell.has(kSingleton)) tries.round_delay = kSingletonStartInterval;
   if (std::exchange(x.is_supervised_restart, false)) {
     const Supervisor& supervisor = supervisor_of(cell);
@@ -322,13 +325,13 @@ void start_again(Cell& cell) {
 void finish_start(Cell& cell) {
   System& system = *cell.system;
   CellExtension& x = extension_of(cell);
-  const bool is_new = x.start.has_value();
-  const auto arrival = is_new ? x.start->after_move : nullptr;
+  const bool is_new = x.start && !x.start->keeps_object;
+  const auto arrival = x.start ? x.start->after_move : nullptr;
   x.start.reset();
   x.stop_error.reset();
   x.stop_mode = StopMode::stop;  // the default, which a plain stop does not set
   open_mailbox(cell);
-  x.restarts.fetch_add(1, std::memory_order_relaxed);
+  if (arrival == nullptr) x.restarts.fetch_add(1, std::memory_order_relaxed);
   x.count_base = cell.processed.load(std::memory_order_relaxed);
   record_state(cell, {});
   if (is_new) {

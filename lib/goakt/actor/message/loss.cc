@@ -8,7 +8,7 @@
 namespace goakt {
 
 std::string_view to_string(Loss::Kind kind) {
-  constexpr std::array kWords = {"state", "child", "messages"};
+  constexpr std::array kWords = {"state", "child", "messages", "timer", "unknown"};
   return kWords[static_cast<std::size_t>(kind)];
 }
 
@@ -16,7 +16,7 @@ std::vector<Loss> shorten(std::vector<Loss> losses) {
   constexpr std::ptrdiff_t kMaxNamed = 50;
   if (std::ssize(losses) <= kMaxNamed) return losses;
   const std::string top = losses.front().what.substr(0, losses.front().what.find('/'));
-  std::array<std::uint64_t, 3> counts{};
+  std::array<std::uint64_t, 5> counts{};
   for (auto loss = losses.begin() + kMaxNamed; loss != losses.end(); ++loss)
     counts[static_cast<std::size_t>(loss->kind)] += loss->count;
   losses.erase(losses.begin() + kMaxNamed, losses.end());
@@ -29,7 +29,8 @@ std::vector<Loss> shorten(std::vector<Loss> losses) {
 
 std::string describe_losses(const std::vector<Loss>& losses) {
   constexpr std::size_t kMaxDescribed = 5;
-  constexpr std::array kSubjects = {"the state of ", "the child ", "messages for "};
+  constexpr std::array kSubjects = {"the state of ", "the child ", "messages for ", "a timer of ",
+                                    "perhaps a part of "};
   std::string text;
   std::uint64_t others = 0;
   for (std::size_t i = 0; i < losses.size(); ++i) {

@@ -18,7 +18,9 @@ struct Loss {
   enum class Kind : std::uint8_t {
     state,     // the actor has no snapshot on the new node
     child,     // the descendant is not started again
-    messages,  // those that were waiting for the descendant have become dead letters
+    messages,  // some that were waiting for the actor have become dead letters
+    timer,     // a timer or a schedule of the actor has ended
+    unknown,   // a node has failed, and cannot tell
   };
 
   // The path of the actor, such as "orders" or "orders/inventory".
@@ -27,6 +29,9 @@ struct Loss {
   std::string reason = {};
   // The number of actors for which it stands; see shorten().
   std::uint64_t count = 1;
+
+  // Returns true for the losses that need an operator's consent.
+  bool concerns_state() const { return kind == Kind::state || kind == Kind::child; }
 
   bool operator==(const Loss&) const = default;
 };
@@ -41,7 +46,7 @@ struct MoveResult {
   MoveResult(tl::unexpected<Error> failure) : status(std::move(failure)) {}
 
   Status status;
-  // After a failure, these are the losses of restarting the tree on its own node.
+  // A move that has failed has none.
   std::vector<Loss> losses;
 };
 

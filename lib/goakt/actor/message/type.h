@@ -41,6 +41,7 @@ struct MessageType {
   bool is_inline = false;   // Values are stored in the envelope.
   bool is_control = false;  // Messages are handled before all user messages.
   bool is_marked = false;   // `name` has a suffix, because another type has the same name.
+  bool is_empty = false;    // The type has no data members.
   // Identifies the type in pool::take_recycled().
   std::uint8_t recycled_index = kNotRecycled;
   // Runs the destructor of a value. Null if the type is trivially destructible.
@@ -145,6 +146,7 @@ MessageType describe() {
   type.size = sizeof(T);
   type.is_inline = kFitsInline<T>;
   type.is_control = kIsControl<T>;
+  type.is_empty = std::is_empty_v<T>;
   if constexpr (!std::is_trivially_destructible_v<T>)
     type.destroy = [](void* value) { static_cast<T*>(value)->~T(); };
   if constexpr (std::is_default_constructible_v<T>)

@@ -1,16 +1,35 @@
 #include "goakt/actor/ports/arrived_trees.h"
 
+#include "goakt/actor/internal/completion.h"
+#include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/messages.h"
+#include "goakt/actor/ports/belongings.h"
+#include "goakt/actor/ports/departure.h"
+#include "goakt/actor/ports/local_actors.h"
 #include "goakt/actor/ports/prepared_spawn.h"
+#include "goakt/base/errors.h"
 #include "goakt/base/formats/type_names.h"
 
+#include <algorithm>
+#include <chrono>
 #include <utility>
 
 namespace goakt::internal {
 
 namespace {
+
+// If no actor of a tree on trial starts for this long, one may be waiting for another that is held.
+constexpr Duration kTrialPatience = std::chrono::milliseconds(250);
+// A coroutine that handles PostStart may wait for anything, even for the end of this move.
+constexpr Duration kPostStartPatience = std::chrono::seconds(1);
+// After so long without a start, a tree is judged by what is known.
+constexpr Duration kTrialTimeout = std::chrono::seconds(5);
+// Also the time for which the source may take to forward a backlog.
+constexpr Duration kVerdictTimeout = std::chrono::seconds(60);
 
 bool has_ended(const Pid& actor) {
   return !PidAccess::cell(actor)->is(PidAccess::generation(actor));
@@ -19,7 +38,7 @@ bool has_ended(const Pid& actor) {
 // Returns an upper bound of the memory for a waiting descendant. Its path is also its key.
 std::size_t memory_of(const Descendant& descendant) {
   // The node of the map with the key and the ancestor, and the allocator's share of six blocks.
-  constexpr std::size_t kOverhead = sizeof(Descendant) + 96 + 6 * 24;
+  constexpr std::size_t kOverhead = sizeof(Descendant) + 112 + std::size_t{6} * 24;
   return kOverhead + descendant.path.size() + descendant.bytes();
 }
 
@@ -34,6 +53,10 @@ Status spawn_again(const Pid& parent, const Descendant& child, const MakeChild& 
   }
 }
 
+void let_go(const Pid& actor) {
+  post(actor, [](Cell& cell) { cell.masked &= static_cast<std::uint8_t>(~kMaskDeparting); });
+}
+
 }  // namespace
 
 ArrivedTrees::Life ArrivedTrees::Life::of(Cell& cell) {
@@ -44,6 +67,7 @@ ArrivedTrees::Life ArrivedTrees::Life::of(Cell& cell) {
 
 bool ArrivedTrees::is_obsolete(const Waiting& descendant) const {
   const Life& life = descendant.ancestor;
+  if (!life.actor) return false;
   const Cell& cell = *PidAccess::cell(life.actor);
   bool continues = false;
   system_.cells.unless_reused(cell, PidAccess::generation(life.actor), [&] {
@@ -58,116 +82,211 @@ void ArrivedTrees::set_observer(LossObserver observer) {
   observer_ = std::move(observer);
 }
 
-void ArrivedTrees::add(Cell& top, const Arrival& arrival) {
-  if (arrival.descendants.empty()) return;
-  Place place{.path = std::string(top.name())};
-  {
-    MutexLock lock(mutex_);
-    place.tree = ids_[&top] = ++last_id_;
-    Tree& tree =
-        trees_.emplace(place.tree, Tree{pid_of(top), place.path, arrival.make_child}).first->second;
-    for (const Descendant& descendant : arrival.descendants)
-      if (descendant.has_content() &&
-          tree.waiting.emplace(descendant.path, Waiting{descendant, Life::of(top)}).second)
-        bytes_ += memory_of(descendant);
-    has_trees_ = true;
-  }
-  start_children(top, place);
-
-  std::vector<std::uint64_t> oldest;
-  {
-    MutexLock lock(mutex_);
-    Tree& tree = trees_.at(place.tree);
-    std::vector<Loss> losses = *std::exchange(tree.first_losses, std::nullopt);
-    if (arrival.losses) *arrival.losses = shorten(losses);
-    report(tree, std::move(losses));
-    if (tree.waiting.empty()) return remove(place.tree);
-    std::size_t bytes = bytes_;
-    for (auto other = trees_.begin(); bytes > kMaxBytes && other != trees_.end(); ++other) {
-      if (other->second.first_losses) continue;
-      for (const auto& entry : other->second.waiting) bytes -= memory_of(entry.second);
-      oldest.push_back(other->first);
-    }
-  }
-  for (const std::uint64_t id : oldest) expire(id, "too many snapshots were waiting on the node");
-  system_.timers.after(kSnapshotLifetime, [this, id = place.tree] {
-    expire(id, "its parent has not spawned it again in time");
-  });
+ArrivedTrees::TreePtr ArrivedTrees::tree_of(const Cell& cell) const {
+  const Cell& top = top_of(cell);
+  const auto found = trees_.find(top.name());
+  if (found == trees_.end()) return nullptr;
+  const Tree& tree = *found->second;
+  const bool is_own =
+      tree.top ? PidAccess::cell(tree.top) == &top && !has_ended(tree.top) : top.has(kStarting);
+  return is_own ? found->second : nullptr;
 }
 
-std::optional<ArrivedTrees::Place> ArrivedTrees::place_of(const Cell& cell) const {
-  std::vector<const Cell*> ancestry = {&cell};
-  while (!is_top_level(*ancestry.back())) {
-    if (ancestry.size() > Descendant::kMaxDepth) return std::nullopt;
-    ancestry.push_back(ancestry.back()->parent);
+// -- The request
+
+Status ArrivedTrees::expect(const Arrival& arrival) {
+  if (LocalActors(system_).find(arrival.source.name()))
+    return unexpected(errors::actor_already_exists(arrival.source.name()));
+  const auto tree = std::make_shared<Tree>();
+  tree->name = arrival.source.name();
+  tree->arrived_at = system_.clock.now();
+  tree->source = arrival.source;
+  tree->make_child = arrival.make_child;
+  tree->requires_lossless = arrival.requires_lossless;
+  tree->is_last_resort = arrival.is_last_resort;
+  tree->arrival = &arrival;
+  tree->verdict = std::make_shared<Verdict>();
+  if (arrival.belongings.has_backlog) tree->backlogged.push_back(tree->name);
+  MutexLock lock(mutex_);
+  if (const auto found = trees_.find(tree->name); found != trees_.end()) {
+    const TreePtr earlier = found->second;
+    if (!earlier->top || !has_ended(earlier->top))
+      return unexpected(errors::actor_already_exists(tree->name));
+    expire(*earlier, {});
   }
-  const auto id = ids_.find(ancestry.back());
-  if (id == ids_.end() || has_ended(trees_.at(id->second).top)) return std::nullopt;
-  Place place{id->second, trees_.at(id->second).name};
-  for (auto below = ancestry.rbegin() + 1; below != ancestry.rend(); ++below)
-    place.path.append("/").append((*below)->name());
-  return place;
+  for (const Descendant& descendant : arrival.descendants) {
+    if (!tree->waiting.emplace(descendant.path, Waiting{descendant}).second) continue;
+    bytes_ += memory_of(descendant);
+    if (descendant.belongings.has_backlog) tree->backlogged.push_back(descendant.path);
+  }
+  tree->id = ++last_id_;
+  trees_.emplace(tree->name, tree);
+  awaited_.emplace(&arrival, tree);
+  has_trees_ = true;
+  return {};
 }
+
+Result<std::vector<Loss>> ArrivedTrees::await(const Arrival& arrival, Status spawned) {
+  MutexLock lock(mutex_);
+  const TreePtr tree = std::move(awaited_.extract(&arrival).mapped());
+  lock.unlock();
+  if (spawned) return await_completion(system_, *tree->verdict, kVerdictTimeout);
+  static_cast<void>(send_on(tree->name, way_back(system_, arrival.source), /*takes_all=*/true));
+  return unexpected(std::move(spawned).error());
+}
+
+bool ArrivedTrees::is_on_trial(std::string_view name) const {
+  if (!has_trees_) return false;
+  MutexLock lock(mutex_);
+  const auto found = trees_.find(name);
+  if (found == trees_.end()) return false;
+  const Tree& tree = *found->second;
+  return tree.phase != Phase::catching_up && tree.phase != Phase::open;
+}
+
+bool ArrivedTrees::is_held(const Cell& top) const {
+  MutexLock lock(mutex_);
+  const TreePtr tree = tree_of(top);
+  return tree && tree->phase != Phase::open;
+}
+
+// -- Starts
 
 std::shared_ptr<const Arrival> ArrivedTrees::arrival_for(const Cell& child) const {
   MutexLock lock(mutex_);
-  const auto place = place_of(child);
-  if (!place) return nullptr;
+  const TreePtr tree = tree_of(child);
+  if (!tree) return nullptr;
   auto arrival = std::make_shared<Arrival>();
-  const auto& waiting = trees_.at(place->tree).waiting;
   // Another kind would misread the snapshot.
-  if (const auto found = waiting.find(place->path);
-      found != waiting.end() && !is_obsolete(found->second) &&
+  if (const auto found = tree->waiting.find(tree_path_of(child));
+      found != tree->waiting.end() && !is_obsolete(found->second) &&
       names::is_same_type(found->second.kind, child.kind->name))
     arrival->snapshot = found->second.snapshot;
   return arrival;
 }
 
-void ArrivedTrees::on_child_started(Cell& child) {
-  std::optional<Place> place;
-  {
-    MutexLock lock(mutex_);
-    place = place_of(child);
-    if (!place) return;
-    Tree& tree = trees_.at(place->tree);
-    if (const auto claimed = tree.waiting.extract(place->path)) {
-      const Waiting& former = claimed.mapped();
-      bytes_ -= memory_of(former);
-      if (former.snapshot && !is_obsolete(former) &&
-          !names::is_same_type(former.kind, child.kind->name))
-        report(tree, {{former.path, Loss::Kind::state, "it was of the kind " + former.kind}});
-    }
+void ArrivedTrees::on_restore_failed(const Cell& cell, const Error& error) {
+  MutexLock lock(mutex_);
+  if (const TreePtr tree = tree_of(cell))
+    report(*tree, {{tree_path_of(cell), Loss::Kind::state, error.message()}});
+}
+
+void ArrivedTrees::on_started(Cell& cell, const Arrival& arrival) {
+  if (is_top_level(cell))
+    on_top_started(cell, arrival);
+  else
+    on_child_started(cell);
+}
+
+void ArrivedTrees::on_top_started(Cell& top, const Arrival& arrival) {
+  MutexLock lock(mutex_);
+  const auto found = trees_.find(top.name());
+  if (found == trees_.end() || found->second->arrival != &arrival) return;
+  const TreePtr tree = found->second;
+  tree->arrival = nullptr;
+  tree->top = pid_of(top);
+  tree->phase = Phase::on_trial;
+  const Belongings& belongings = arrival.belongings;
+  if (tree->waiting.empty() && belongings.timers.empty() && belongings.schedules.empty()) {
+    tree->backlogged.clear();
+    lock.unlock();
+    unpack_before_post_start(top, belongings, tree->arrived_at);
+    return confirm(tree);
   }
-  start_children(child, *place);
-  MutexLock lock(mutex_);
-  if (const auto tree = trees_.find(place->tree);
-      tree != trees_.end() && tree->second.waiting.empty() && !tree->second.first_losses)
-    remove(place->tree);
+  std::shared_ptr<void> trial(nullptr,
+                              [this, weak = std::weak_ptr<Tree>(tree), actor = pid_of(top)](void*) {
+                                if (const TreePtr tried = weak.lock())
+                                  post(actor, [this, tried](Cell&) { judge(tried); });
+                              });
+  tree->trial = trial;
+  lock.unlock();
+  welcome(top, tree, belongings, trial);
+  watch_trial(tree, 0, Duration::zero());
+  start_children(top, tree, tree->name);
 }
 
-void ArrivedTrees::on_restore_failed(const Cell& child, const Error& error) {
+void ArrivedTrees::on_child_started(Cell& child) {
+  const std::string path = tree_path_of(child);
   MutexLock lock(mutex_);
-  if (const auto place = place_of(child))
-    report(trees_.at(place->tree), {{place->path, Loss::Kind::state, error.message()}});
+  const TreePtr tree = tree_of(child);
+  if (!tree) return;
+  ++tree->starts;
+  const std::shared_ptr<void> trial = tree->trial.lock();
+  // A null pointer can have owners.
+  const bool is_in_trial = trial.use_count() != 0;
+  Belongings belongings;
+  std::shared_ptr<StandIn> stand_in;
+  Pid handle;
+  std::vector<Loss> losses;
+  const auto found = tree->waiting.find(path);
+  const bool is_awaited = found != tree->waiting.end() && !is_obsolete(found->second);
+  if (is_awaited) {
+    Waiting& former = found->second;
+    bytes_ -= memory_of(former);
+    if (names::is_same_type(former.kind, child.kind->name))
+      belongings = std::move(former.belongings);
+    else if (former.snapshot || !former.belongings.timers.empty())
+      losses.push_back({path, Loss::Kind::state, "it was of the kind " + former.kind});
+    stand_in = std::move(former.stand_in);
+    if (stand_in) handle = handle_of(stand_in);
+    tree->waiting.erase(found);
+  } else if (found != tree->waiting.end()) {
+    drop(*tree, found, {}, losses);
+  }
+  report(*tree, std::move(losses));
+  lock.unlock();
+  if (is_awaited || is_in_trial) welcome(child, tree, std::move(belongings), trial);
+  if (stand_in) stand_in->hand_over(handle, child);
+  if (is_awaited) forwarders_of(system_).forget(path);
+  start_children(child, tree, path);
 }
 
-void ArrivedTrees::start_children(Cell& parent, const Place& place) {
+void ArrivedTrees::welcome(Cell& cell, const TreePtr& tree, Belongings belongings,
+                           std::shared_ptr<void> trial) {
+  unpack_before_post_start(cell, belongings, tree->arrived_at);
+  const Pid actor = pid_of(cell);
+  // Through the control queue, so that the next task comes between it and the mailbox.
+  if (cell.local_head != nullptr && cell.local_head->type == &message_type<PostStart>())
+    post_control(cell, PidAccess::generation(actor), take_next(cell), nullptr);
+  const auto step = [this, tree, trial = std::move(trial),
+                     brought = std::make_shared<const Belongings>(std::move(belongings)),
+                     limit = std::optional<TimePoint>()](Cell& started) mutable {
+    const TimePoint now = system_.clock.now();
+    if (!limit) {
+      limit = now + kPostStartPatience;
+      hold(started, *tree);
+    }
+    const CellExtension* const x = extension_or_null(started);
+    if (x != nullptr && x->async != nullptr && now < *limit) return false;
+    std::vector<Loss> losses = unpack_after_post_start(started, *brought, tree->arrived_at);
+    MutexLock lock(mutex_);
+    ++tree->starts;
+    report(*tree, std::move(losses));
+    remove_if_complete(*tree);
+    return true;
+  };
+  post(actor, [step](Cell& started) { poll_in_turn(started, step); });
+}
+
+void ArrivedTrees::hold(Cell& cell, Tree& tree) {
+  MutexLock lock(mutex_);
+  if (tree.phase == Phase::open || !(tree.holds_descendants || is_top_level(cell))) return;
+  cell.masked |= kMaskDeparting;
+  tree.held.push_back(pid_of(cell));
+}
+
+void ArrivedTrees::start_children(Cell& parent, const TreePtr& tree, const std::string& path) {
   std::vector<Descendant> children;
-  MakeChild make_child;
   {
     MutexLock lock(mutex_);
-    const auto tree = trees_.find(place.tree);
-    if (tree == trees_.end()) return;
-    make_child = tree->second.make_child;
-    auto& waiting = tree->second.waiting;
     const Life life = Life::of(parent);
-    const std::string prefix = place.path + "/";
-    for (auto next = waiting.lower_bound(prefix);
-         next != waiting.end() && next->first.starts_with(prefix);) {
+    const std::string prefix = path + "/";
+    std::vector<Loss> none;
+    for (auto next = tree->waiting.lower_bound(prefix);
+         next != tree->waiting.end() && next->first.starts_with(prefix);) {
       Waiting& below = next->second;
       if (is_obsolete(below)) {
-        bytes_ -= memory_of(below);
-        next = waiting.erase(next);
+        next = drop(*tree, next, {}, none);
         continue;
       }
       ++next;
@@ -177,64 +296,268 @@ void ArrivedTrees::start_children(Cell& parent, const Place& place) {
     }
   }
   for (const Descendant& child : children)
-    if (const Status started = spawn_again(pid_of(parent), child, make_child); !started)
-      give_up({place.tree, child.path}, started.error());
+    if (const Status started = spawn_again(pid_of(parent), child, tree->make_child); !started)
+      give_up(*tree, child.path, started.error());
 }
 
-void ArrivedTrees::give_up(const Place& place, const Error& error) {
+// -- The trial
+
+void ArrivedTrees::watch_trial(const TreePtr& tree, std::uint64_t starts, Duration idle) {
+  system_.timers.after(kTrialPatience, [this, tree, starts, idle] {
+    MutexLock lock(mutex_);
+    if (tree->phase != Phase::on_trial) return;
+    const Pid top = tree->top;
+    const std::uint64_t now = tree->starts;
+    const Duration longer = now == starts ? idle + kTrialPatience : Duration::zero();
+    if (now == starts && std::exchange(tree->holds_descendants, false))
+      for (const Pid& actor : tree->held)
+        if (actor != top) let_go(actor);
+    lock.unlock();
+    if (has_ended(top))
+      return refuse(tree, Error(ErrorCode::dead, "the actor has stopped at once on the new node"));
+    if (longer >= kTrialTimeout) judge(tree);
+    watch_trial(tree, now, longer);
+  });
+}
+
+void ArrivedTrees::judge(const TreePtr& tree) {
   MutexLock lock(mutex_);
-  const auto tree = trees_.find(place.tree);
-  if (tree == trees_.end()) return;
-  auto& waiting = tree->second.waiting;
-  std::vector<Loss> losses = {{place.path, Loss::Kind::child, error.message()}};
-  if (const auto child = waiting.extract(place.path)) bytes_ -= memory_of(child.mapped());
-  const std::string prefix = place.path + "/";
-  for (auto next = waiting.lower_bound(prefix);
-       next != waiting.end() && next->first.starts_with(prefix); next = waiting.erase(next)) {
-    bytes_ -= memory_of(next->second);
-    losses.push_back({next->first, Loss::Kind::child, "its parent has not started"});
+  if (tree->phase != Phase::on_trial || has_ended(tree->top) || tree->top.is_stopping()) return;
+  std::vector<Loss> faults = tree->losses;
+  std::erase_if(faults, [&](const Loss& loss) {
+    return !tree->requires_lossless && (tree->is_last_resort || !loss.concerns_state());
+  });
+  if (faults.empty()) {
+    lock.unlock();
+    return confirm(tree);
   }
-  report(tree->second, std::move(losses));
+  tree->phase = Phase::going_back;
+  lock.unlock();
+  send_back(tree->top, tree->source, [this, tree, lost = describe_losses(faults)] {
+    refuse(tree, Error(ErrorCode::init_failure, "the new node would lose " + lost));
+  });
 }
 
-void ArrivedTrees::expire(std::uint64_t id, const std::string& reason) {
+void ArrivedTrees::refuse(const TreePtr& tree, Error why) {
+  {
+    MutexLock lock(mutex_);
+    expire(*tree, {});
+  }
+  tree->verdict->finish(unexpected(std::move(why)));
+}
+
+void ArrivedTrees::confirm(const TreePtr& tree) {
+  forwarders_of(system_).forget_below(tree->name);
   MutexLock lock(mutex_);
-  const auto tree = trees_.find(id);
-  if (tree == trees_.end()) return;
-  std::vector<Loss> losses;
-  for (const auto& entry : tree->second.waiting)
-    if (!is_obsolete(entry.second)) losses.push_back({entry.first, Loss::Kind::child, reason});
-  report(tree->second, std::move(losses));
-  remove(id);
+  if (tree->phase != Phase::on_trial) return;
+  // The text that follows all paths below the name ends with the character after the slash.
+  redirected_.erase(redirected_.lower_bound(tree->name + "/"),
+                    redirected_.lower_bound(tree->name + "0"));
+  tree->phase = Phase::catching_up;
+  std::vector<Loss> losses = shorten(std::exchange(tree->losses, {}));
+  const std::vector<std::string> backlogged = std::exchange(tree->backlogged, {});
+  // A backlog might not fit into a bounded mailbox that nobody empties.
+  for (const Pid& actor : tree->held)
+    if (PidAccess::cell(actor)->has(kAdmission)) let_go(actor);
+  const bool has_waiting = !tree->waiting.empty();
+  if (has_waiting) make_room();
+  lock.unlock();
+  {
+    const std::shared_ptr<void> flushes(nullptr, [this, tree](void*) { open(*tree); });
+    for (const std::string& path : backlogged)
+      if (const Pid former =
+              unpack_handle(system_, tree->source.text() + path.substr(tree->name.size())))
+        RemoteHandles(system_).command(former, RemoteCommand::flush, kVerdictTimeout,
+                                       [flushes](const Status&) {});
+  }
+  tree->verdict->finish(std::move(losses));
+  if (!has_waiting) return;
+  system_.timers.after(kSnapshotLifetime, [this, weak = std::weak_ptr<Tree>(tree)] {
+    MutexLock expiring(mutex_);
+    if (const TreePtr late = weak.lock())
+      expire(*late, "its parent has not spawned it again in time");
+  });
+}
+
+void ArrivedTrees::open(Tree& tree) {
+  MutexLock lock(mutex_);
+  // Children first, in case that the parent asks them at once.
+  std::ranges::reverse(tree.held);
+  for (const Pid& actor : std::exchange(tree.held, {})) let_go(actor);
+  tree.phase = Phase::open;
+  remove_if_complete(tree);
+}
+
+// -- Descendants that have not started
+
+Pid ArrivedTrees::handle_of(const std::shared_ptr<StandIn>& stand_in) {
+  constexpr std::size_t kCapacity = 1'024;
+  if (!handles_)
+    handles_.emplace(RemoteAccess(*system_.facade), kCapacity, HandleTable::Use::receivers);
+  // The handle owns the stand-in, so no other one has that place in memory.
+  const std::string key = std::to_string(reinterpret_cast<std::uintptr_t>(stand_in.get()));
+  const auto make = [&]() -> Result<RemoteActor> {
+    return RemoteActor{stand_in->address(), stand_in};
+  };
+  return handles_->find_or_add(key, make).value_or(Pid());
+}
+
+const std::shared_ptr<StandIn>& ArrivedTrees::stand_in_of(Waiting& descendant) {
+  if (!descendant.stand_in)
+    descendant.stand_in = std::make_shared<StandIn>(
+        system_, Address::parse(system_.address_prefix() + descendant.path).value_or(Address()));
+  return descendant.stand_in;
+}
+
+Pid ArrivedTrees::find_stand_in(std::string_view path) {
+  if (!has_trees_) return {};
+  MutexLock lock(mutex_);
+  const auto tree = trees_.find(top_level_path(path));
+  if (tree == trees_.end()) return {};
+  const auto found = tree->second->waiting.find(path);
+  if (found == tree->second->waiting.end()) return {};
+  if (!is_obsolete(found->second)) return handle_of(stand_in_of(found->second));
+  std::vector<Loss> none;
+  drop(*tree->second, found, {}, none);
+  return {};
+}
+
+Pid ArrivedTrees::find_redirected(std::string_view path) {
+  MutexLock lock(mutex_);
+  // The tree has returned.
+  if (const auto tree = trees_.find(top_level_path(path));
+      tree != trees_.end() && tree->second->phase != Phase::going_back)
+    return {};
+  const auto found = redirected_.find(path);
+  return found == redirected_.end() ? Pid() : handle_of(found->second);
 }
 
 std::vector<Descendant> ArrivedTrees::waiting_below(const Cell& top) const {
   std::vector<Descendant> descendants;
   MutexLock lock(mutex_);
-  if (const auto place = place_of(top))
-    for (const auto& entry : trees_.at(place->tree).waiting)
-      if (!is_obsolete(entry.second)) descendants.push_back(entry.second);
+  const TreePtr tree = tree_of(top);
+  if (!tree) return descendants;
+  const Duration waited = system_.clock.now() - tree->arrived_at;
+  for (const auto& [path, waiting] : tree->waiting) {
+    if (is_obsolete(waiting)) continue;
+    Belongings& belongings = descendants.emplace_back(waiting).belongings;
+    belongings.has_backlog = waiting.stand_in != nullptr;
+    for (MovingTimer& timer : belongings.timers) timer.remaining -= waited;
+    for (MovingTimer& timer : belongings.schedules)
+      if (!timer.is_paused) timer.remaining -= waited;
+  }
   return descendants;
 }
 
-void ArrivedTrees::forget(const Cell& top) {
+std::vector<Loss> ArrivedTrees::send_on(const std::string& name, const Destination& destination,
+                                        bool takes_all) {
+  std::vector<Loss> losses;
   MutexLock lock(mutex_);
-  if (const auto place = place_of(top)) remove(place->tree);
+  const auto found = trees_.find(name);
+  if (found == trees_.end()) return losses;
+  const TreePtr tree = found->second;
+  std::vector<std::pair<Pid, std::shared_ptr<StandIn>>> leaving;
+  std::vector<std::string> paths;
+  for (auto next = tree->waiting.begin(); next != tree->waiting.end();) {
+    if (is_obsolete(next->second) ||
+        !(takes_all || destination.descendants.contains(next->first))) {
+      next = drop(*tree, next, {}, losses);
+      continue;
+    }
+    const std::shared_ptr<StandIn> stand_in = stand_in_of(next->second);
+    leaving.emplace_back(handle_of(stand_in), stand_in);
+    redirected_.insert_or_assign(next->first, stand_in);
+    paths.push_back(next->first);
+    bytes_ -= memory_of(next->second);
+    next = tree->waiting.erase(next);
+  }
+  // A tree that goes back stays on trial until it has left.
+  if (tree->phase != Phase::going_back) remove(*tree);
+  lock.unlock();
+  for (std::size_t i = 0; i < paths.size(); ++i) {
+    const auto& [handle, stand_in] = leaving[i];
+    const Address address = address_at(destination, paths[i]);
+    if (auto route = destination.route(handle, address))
+      stand_in->redirect(handle, {address, std::move(route)});
+    else
+      stand_in->discard(handle);
+  }
+  if (paths.empty()) return losses;
+  system_.timers.after(kSnapshotLifetime, [this, paths, leaving] {
+    MutexLock expiring(mutex_);
+    for (std::size_t i = 0; i < paths.size(); ++i)
+      if (const auto old = redirected_.find(paths[i]);
+          old != redirected_.end() && old->second == leaving[i].second)
+        redirected_.erase(old);
+  });
+  return losses;
 }
 
-void ArrivedTrees::remove(std::uint64_t id) {
-  const auto removed = trees_.extract(id);
-  for (const auto& entry : removed.mapped().waiting) bytes_ -= memory_of(entry.second);
-  // The cell may belong to the actor of a later tree.
-  if (const auto found = ids_.find(PidAccess::cell(removed.mapped().top));
-      found != ids_.end() && found->second == id)
-    ids_.erase(found);
+ArrivedTrees::WaitingByPath::iterator ArrivedTrees::drop(Tree& tree,
+                                                         WaitingByPath::iterator descendant,
+                                                         const std::string& reason,
+                                                         std::vector<Loss>& losses) {
+  const Waiting& waiting = descendant->second;
+  if (!reason.empty()) losses.push_back({waiting.path, Loss::Kind::child, reason});
+  if (waiting.stand_in)
+    if (const std::size_t count = waiting.stand_in->discard(handle_of(waiting.stand_in));
+        count != 0)
+      losses.push_back({waiting.path, Loss::Kind::messages,
+                        std::to_string(count) + " that were waiting for it"});
+  bytes_ -= memory_of(waiting);
+  return tree.waiting.erase(descendant);
+}
+
+void ArrivedTrees::give_up(Tree& tree, const std::string& path, const Error& error) {
+  MutexLock lock(mutex_);
+  std::vector<Loss> losses;
+  // The tree is going to take the messages back.
+  if (tree.phase == Phase::on_trial && !tree.is_last_resort)
+    return report(tree, {{path, Loss::Kind::child, error.message()}});
+  if (const auto child = tree.waiting.find(path); child != tree.waiting.end())
+    drop(tree, child, error.message(), losses);
+  const std::string prefix = path + "/";
+  for (auto next = tree.waiting.lower_bound(prefix);
+       next != tree.waiting.end() && next->first.starts_with(prefix);)
+    next = drop(tree, next, "its parent has not started", losses);
+  report(tree, std::move(losses));
+}
+
+void ArrivedTrees::expire(Tree& tree, const std::string& reason) {
+  std::vector<Loss> losses;
+  std::vector<Loss> none;
+  for (auto next = tree.waiting.begin(); next != tree.waiting.end();)
+    next =
+        is_obsolete(next->second) ? drop(tree, next, {}, none) : drop(tree, next, reason, losses);
+  report(tree, std::move(losses));
+  remove(tree);
+}
+
+void ArrivedTrees::make_room() {
+  while (bytes_ > kMaxBytes) {
+    TreePtr oldest;
+    for (const auto& [name, tree] : trees_)
+      if (tree->phase == Phase::open && (!oldest || tree->id < oldest->id)) oldest = tree;
+    if (!oldest) return;
+    expire(*oldest, "too many snapshots were waiting on the node");
+  }
+}
+
+void ArrivedTrees::remove(const Tree& tree) {
+  // The name may belong to a later tree.
+  if (const auto found = trees_.find(tree.name);
+      found != trees_.end() && found->second.get() == &tree)
+    trees_.erase(found);
   has_trees_ = !trees_.empty();
 }
 
+void ArrivedTrees::remove_if_complete(const Tree& tree) {
+  if (tree.phase == Phase::open && tree.waiting.empty()) remove(tree);
+}
+
 void ArrivedTrees::report(Tree& tree, std::vector<Loss> losses) {
-  if (tree.first_losses)
-    tree.first_losses->insert(tree.first_losses->end(), losses.begin(), losses.end());
+  if (tree.phase != Phase::catching_up && tree.phase != Phase::open)
+    tree.losses.insert(tree.losses.end(), losses.begin(), losses.end());
   else if (observer_ && !losses.empty())
     observer_(tree.name, shorten(std::move(losses)));
 }

@@ -7,12 +7,14 @@
 #include "goakt/actor/ports/forwarders.h"
 #include "goakt/actor/ports/move.h"
 #include "goakt/base/async/completion.h"
+#include "goakt/base/mutex.h"
 
 #include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -20,24 +22,35 @@
 //
 //   begin_move: the actor handles the messages that it has, then finishes its open requests
 //   its descendants do the same and save their snapshots (tree_walk.h)
-//   snapshot, review, children, post_stop: as the first half of a restart; the mailbox waits
-//     finish_move → the cell forwards its messages (forwarders.h)
-//     cancel_move → as the second half of a restart
+//   snapshot, review, post_stop from the bottom up; all cells and objects stay, and mailboxes wait
+//     finish_move → each cell forwards its messages (forwarders.h)
+//     cancel_move → each actor starts again in its cell
 namespace goakt::internal {
 
-// Tracks the progress of an actor that is stopping in order to move to another node. The code that
-// has begun the move waits for this object to complete. The result is the snapshot that the actor
-// has saved of its state.
+// The part of one actor in a move, in CellExtension::departure. The code that has begun the move
+// waits for that of the top-level actor to complete. The result is the actor's snapshot.
 struct Departure final : Completion<ActorSnapshot>, Attachment {
-  using Completion::Completion;
+  Departure() = default;
 
-  void on_detach(Cell&) override { finish(fail(ErrorCode::dead)); }
+  explicit Departure(Callback<ActorSnapshot> done) : Completion(std::move(done)) {}
+
+  Departure(const Departure&) = delete;
+  Departure& operator=(const Departure&) = delete;
+  ~Departure() override;
+
+  void on_detach(Cell& cell) override;
 
   // For the thread that runs the actor's turn.
-  TreeMove tree;
+  TreeMove tree;  // of the top-level actor
   ActorSnapshot snapshot;
-  std::vector<Descendant> descendants;
+  // Control messages since the snapshot. The actor handles them if it continues here.
+  std::vector<Message> notices;
+  std::vector<std::string> topics;  // that it has left when it stopped
   bool has_begun = false;
+  bool is_saved = false;  // the target is going to know of it
+  bool keeps_notices = false;
+  bool has_state = false;      // that a new object would lack
+  bool had_streams = false;    // or other children that belong to the runtime
   bool has_stopped = false;    // post_stop has run
   bool must_stop = false;      // the actor must not continue on this node
   bool forwards_stop = false;  // nor on another one
@@ -51,6 +64,37 @@ inline Departure* departure_of(Cell& cell) {
 inline std::shared_ptr<Departure> take_departure(Cell& cell) {
   return std::static_pointer_cast<Departure>(std::exchange(extension_of(cell).departure, nullptr));
 }
+
+// Returns the departure of a descendant, which it gets if it has none.
+Departure& join_departure(Cell& cell);
+// Lets an actor go on that was held for a move, or has started again after one.
+void end_departure(Cell& cell);
+
+// Returns true if the actor has not started since its last move has failed.
+inline bool is_unstarted(const Cell& cell) {
+  const CellExtension* const x = extension_or_null(cell);
+  return x != nullptr && x->start && x->start->after_move;
+}
+
+// Returns true if the actor has failed, and its restart has begun or is going to.
+inline bool is_restarting(const Cell& cell) {
+  return (cell.has(kRestarting) || (cell.masked & kMaskRestarting) != 0) && !is_unstarted(cell);
+}
+
+// Returns the top-level actor of the tree, or the grain at its root.
+inline const Cell& top_of(const Cell& cell) {
+  const Cell* top = &cell;
+  while (!is_top_level(*top) && !top->has(kGrain)) top = top->parent;
+  return *top;
+}
+
+// Returns the address of an actor of the tree at its destination.
+Address address_at(const Destination& destination, std::string_view path);
+// Returns the destination of a tree that has not started here.
+Destination way_back(System& system, const Address& source);
+// Stops a tree that is on trial, gives up its name, and forwards its messages to the source.
+// Thread-safe.
+void send_back(const Pid& top, const Address& source, std::function<void()> done);
 
 // The subsystem that moves actors between this node and others. It owns the Forwarders, which pass
 // on messages for actors that have moved away, and ArrivedTrees, which restores the children of
@@ -69,6 +113,19 @@ class Moves final : public MoveHooks {
 
   Status restore(Cell& cell, const Arrival& arrival) override;
   void on_arrived(Cell& cell, const Arrival& arrival) override;
+  bool take_notice(Cell& cell, Envelope* notice) override;
+  Pid find_moved(Cell& watcher, std::string_view address) override;
+
+  // Null unless the node is a member of a cluster.
+  std::shared_ptr<const MoveServices> services() const {
+    MutexLock lock(mutex_);
+    return services_;
+  }
+
+  void set_services(std::shared_ptr<const MoveServices> services) {
+    MutexLock lock(mutex_);
+    services_.swap(services);
+  }
 
   Forwarders forwarders;
   ArrivedTrees arrived;
@@ -77,7 +134,12 @@ class Moves final : public MoveHooks {
   std::shared_ptr<const Arrival> find_arrival(const Cell& child) const override {
     return arrived.arrival_for(child);
   }
+
+  mutable Mutex mutex_;
+  std::shared_ptr<const MoveServices> services_ GOAKT_GUARDED_BY(mutex_);
 };
+
+Moves& moves_of(const System& system);
 
 // Calls `step` in the actor's turn, at once and then at short intervals, until it returns true or
 // the actor is gone. Polling keeps moves out of the path that every message takes.

@@ -3,10 +3,12 @@
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/ports/departure.h"
 #include "goakt/actor/ports/forwarders.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/ports/remote_cell.h"
 #include "goakt/actor/system.h"
+#include "goakt/base/address.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 
@@ -39,7 +41,12 @@ void RemoteAccess::set_cluster_state(std::function<ClusterState()> read) const {
 }
 
 Pid LocalActors::find_moved(std::string_view name) const {
-  return forwarders_of(system_).find(name);
+  internal::Moves& moves = moves_of(system_);
+  if (top_level_path(name) != name) {
+    if (const Pid waiting = moves.arrived.find_stand_in(name)) return waiting;
+    if (const Pid redirected = moves.arrived.find_redirected(name)) return redirected;
+  }
+  return moves.forwarders.find(name);
 }
 
 void RemoteHandles::command(const Pid& actor, RemoteCommand command, Duration timeout,

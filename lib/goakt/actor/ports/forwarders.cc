@@ -9,8 +9,10 @@
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/ports/belongings.h"
 #include "goakt/actor/ports/departure.h"
 #include "goakt/actor/ports/remote_cell.h"
+#include "goakt/actor/timers/scheduler.h"
 #include "goakt/base/limits.h"
 
 #include <algorithm>
@@ -25,10 +27,11 @@ namespace {
 // mailbox to the actor's new address.
 class Forwarder final : public Actor {
  public:
-  Forwarder(Cell& cell, const std::string& address, std::shared_ptr<RemoteRoute> route)
+  Forwarder(Cell& cell, Address address, std::shared_ptr<RemoteRoute> route, bool is_back)
       : cell_(cell),
-        address_(Address::parse(address).value_or(Address())),
-        route_(std::move(route)) {}
+        address_(std::move(address)),
+        route_(std::move(route)),
+        trial_(is_back ? &top_of(cell) : nullptr) {}
 
   ~Forwarder() override {
     if (!next_) return;
@@ -43,7 +46,9 @@ class Forwarder final : public Actor {
   void receive(ReceiveContext& ctx) override {
     Envelope*& envelope = ReceiveAccess::envelope(ctx);
     // These concern the former object.
-    if (envelope->type->is_control || envelope->type == &message_type<PostStart>()) return;
+    if (envelope->type->is_control || envelope->type == &message_type<PostStart>() ||
+        envelope->type == &message_type<TimerFired>() || is_from_trial(*envelope))
+      return;
     next_ = Message(std::exchange(envelope, nullptr));
     ReceiveAccess::outcome(ctx) |= ReceiveAccess::kTaken | ReceiveAccess::kAnswered;
     if (in_flight_ < kWindow) return send_next();
@@ -71,6 +76,15 @@ class Forwarder final : public Actor {
   // out of remoting, and a route that holds messages has no limit of its own.
   static constexpr std::size_t kWindow = 256;
 
+  bool is_from_trial(const Envelope& message) const {
+    if (trial_ == nullptr) return false;
+    const Pid sender = sender_of(message.origin);
+    const Cell* const cell = PidAccess::cell(sender);
+    // The other actors of that tree are forwarders too, or are about to be.
+    return cell != nullptr && cell->has(kStoppedForMove) &&
+           cell->is(PidAccess::generation(sender)) && &top_of(*cell) == trial_;
+  }
+
   void on_flushed() {
     cell_.masked &= static_cast<std::uint8_t>(~kMaskDeparting);
     in_flight_ = 0;
@@ -89,6 +103,8 @@ class Forwarder final : public Actor {
   Cell& cell_;
   const Address address_;
   const std::shared_ptr<RemoteRoute> route_;
+  // The top-level actor, if the tree has gone back to its source.
+  const Cell* const trial_;
   std::size_t in_flight_ = 0;
   // The message that waits until those in flight have arrived, and the flushes behind it.
   Message next_;
@@ -108,17 +124,22 @@ CompletionPtr stop_forwarder(const Pid& forwarder) {
 
 }  // namespace
 
-void Forwarders::convert(Cell& cell, const std::string& address,
-                         std::shared_ptr<RemoteRoute> route) {
+void Forwarders::convert(Cell& cell, const Address& address, std::shared_ptr<RemoteRoute> route,
+                         bool is_back) {
+  const std::string path = tree_path_of(cell);
+  end_life(cell);
+  scheduler_of(system_).erase_owned(pid_of(cell));
   delete_object(cell);
-  cell.actor = new Forwarder(cell, address, std::move(route));
+  cell.actor = new Forwarder(cell, address, std::move(route), is_back);
   cell.behaviour = &behaviour_of<Forwarder>();
   cell.masked = 0;
   // On the workers, each turn would wait for the handlers of all other busy actors.
   cell.flags.fetch_or(kMoved | kBlockingPool, std::memory_order_release);
   // A message that is left in a lane would bring the cell back to the workers.
   system_.dispatcher.normal().drain_lanes();
-  cell.flags.fetch_and(~std::uint32_t{kCountPassivation}, std::memory_order_release);
+  cell.flags.fetch_and(
+      ~std::uint32_t{kCountPassivation | kSuspended | kRestarting | kAwaitsRestart},
+      std::memory_order_release);
   return_stash(cell);
   Pid oldest;
   {
@@ -127,13 +148,13 @@ void Forwarders::convert(Cell& cell, const std::string& address,
     last_use_ = system_.clock.now();
     // After a failed return of the actor, the earlier forwarder keeps the address: it has got the
     // messages of other nodes, and their flushes must follow those.
-    Pid& named = by_name_[std::string(cell.name())];
+    Pid& named = by_name_[path];
     if (!named.is_running()) named = pid_of(cell);
-    all_.push_back(pid_of(cell));
+    all_.emplace_back(pid_of(cell), path);
     if (at_limit(Limit::forwarders, all_.size() > kMaxForwarders)) {
-      oldest = all_.front();
+      oldest = all_.front().first;
+      const auto entry = by_name_.find(all_.front().second);
       all_.pop_front();
-      const auto entry = by_name_.find(oldest.name());
       if (entry != by_name_.end() && entry->second == oldest) by_name_.erase(entry);
     }
   }
@@ -143,21 +164,20 @@ void Forwarders::convert(Cell& cell, const std::string& address,
 void Forwarders::add_unstarted(Cell& cell, const Address& source,
                                std::shared_ptr<RemoteRoute> route) {
   detach(cell, &CellExtension::subscriptions);
-  end_life(cell);
   extension_of(cell).arrival.reset();
   cell.flags.fetch_or(kDeparting | kStoppedForMove | kRunning, std::memory_order_release);
-  convert(cell, source.text(), std::move(route));
+  convert(cell, source, std::move(route), /*is_back=*/false);
   system_.names.erase(cell);
   cell.flags.fetch_and(~std::uint32_t{kStarting}, std::memory_order_release);
   release_turn(cell);
 }
 
-void Forwarders::add(Cell& cell, const std::string& address, std::shared_ptr<RemoteRoute> route) {
+void Forwarders::add(Cell& cell, const Address& address, std::shared_ptr<RemoteRoute> route,
+                     bool is_back) {
   CellExtension& x = extension_of(cell);
   const auto departure = take_departure(cell);
   departure->snapshot.reset();
-  departure->descendants = {};
-  convert(cell, address, std::move(route));
+  convert(cell, address, std::move(route), is_back);
   leave_after_move(cell);
   this_thread.ends_turn = true;
   if (!departure->forwards_stop) return;
@@ -177,6 +197,12 @@ void Forwarders::forget(std::string_view name) {
   if (const auto found = by_name_.find(name); found != by_name_.end()) by_name_.erase(found);
 }
 
+void Forwarders::forget_below(const std::string& name) {
+  MutexLock lock(mutex_);
+  // The digit is the character after the slash.
+  by_name_.erase(by_name_.lower_bound(name + "/"), by_name_.lower_bound(name + "0"));
+}
+
 void Forwarders::note_message(std::uint64_t origin) {
   MutexLock lock(mutex_);
   last_use_ = system_.clock.now();
@@ -191,7 +217,7 @@ void Forwarders::note_message(std::uint64_t origin) {
 std::uint64_t Forwarders::waiting_messages() const {
   MutexLock lock(mutex_);
   std::uint64_t waiting = 0;
-  for (const Pid& forwarder : all_) waiting += forwarder.mailbox_depth();
+  for (const auto& [forwarder, path] : all_) waiting += forwarder.mailbox_depth();
   return waiting + static_cast<std::uint64_t>(kept_.load());
 }
 
@@ -204,20 +230,30 @@ bool Forwarders::is_busy(Duration period) const {
 
 std::vector<Pid> Forwarders::running() const {
   MutexLock lock(mutex_);
-  std::vector<Pid> forwarders(all_.begin(), all_.end());
-  std::erase_if(forwarders, [](const Pid& pid) { return !pid.is_running(); });
+  std::vector<Pid> forwarders;
+  for (const auto& [forwarder, path] : all_)
+    if (forwarder.is_running()) forwarders.push_back(forwarder);
   return forwarders;
 }
 
 void Forwarders::stop(TimePoint deadline) {
-  std::vector<CompletionPtr> stops;
-  for (const Pid& forwarder : running()) stops.push_back(stop_forwarder(forwarder));
-  for (const CompletionPtr& stopped : stops)
-    static_cast<void>(await_completion(system_, *stopped, deadline - system_.clock.now()));
+  // The address of a forwarder needs the cells above it, so the deepest ones stop first.
+  std::map<std::ptrdiff_t, std::vector<Pid>, std::greater<>> by_depth;
+  {
+    MutexLock lock(mutex_);
+    for (const auto& [forwarder, path] : all_)
+      by_depth[std::ranges::count(path, '/')].push_back(forwarder);
+  }
+  for (const auto& [depth, forwarders] : by_depth) {
+    std::vector<CompletionPtr> stops;
+    for (const Pid& forwarder : forwarders) stops.push_back(stop_forwarder(forwarder));
+    for (const CompletionPtr& stopped : stops)
+      static_cast<void>(await_completion(system_, *stopped, deadline - system_.clock.now()));
+  }
 }
 
 Forwarders& forwarders_of(const System& system) {
-  return static_cast<Moves&>(*system.hooks.moves).forwarders;
+  return moves_of(system).forwarders;
 }
 
 const std::string& new_address_of(const Cell& forwarder) {

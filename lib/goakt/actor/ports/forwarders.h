@@ -16,6 +16,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace goakt::internal {
@@ -32,18 +33,21 @@ class Forwarders {
   explicit Forwarders(System& system) : system_(system) {}
 
   // Makes a forwarder of an actor that has been stopped for its move. Call it in a control task
-  // of the actor. The turn then ends.
-  void add(Cell& cell, const std::string& address, std::shared_ptr<RemoteRoute> route);
+  // of the actor, after its children have left. The turn then ends. `is_back`: the tree has only
+  // been on trial here, so what its actors have sent to each other is dropped.
+  void add(Cell& cell, const Address& address, std::shared_ptr<RemoteRoute> route, bool is_back);
 
   // The same for an actor that was to move here from `source`, but has not started. Other nodes may
   // have looked up its name meanwhile. Ends the turn.
   void add_unstarted(Cell& cell, const Address& source, std::shared_ptr<RemoteRoute> route);
 
-  // Returns the forwarder for the address with that name, or an empty handle.
+  // Returns the forwarder for the address with that path, or an empty handle.
   Pid find(std::string_view name) const;
   // An actor of that name has started on this node, and the address is its own. Earlier handles
   // continue to forward.
   void forget(std::string_view name);
+  // The same for all descendants of a top-level actor.
+  void forget_below(const std::string& name);
 
   // Records that the message with that Envelope::origin has been forwarded.
   void note_message(std::uint64_t origin);
@@ -62,12 +66,14 @@ class Forwarders {
   std::vector<Pid> running() const;
 
  private:
-  void convert(Cell& cell, const std::string& address, std::shared_ptr<RemoteRoute> route);
+  void convert(Cell& cell, const Address& address, std::shared_ptr<RemoteRoute> route,
+               bool is_back);
 
   System& system_;
   std::atomic<int> kept_{0};
   mutable Mutex mutex_;
-  std::deque<Pid> all_ GOAKT_GUARDED_BY(mutex_);  // oldest first
+  // With their paths. The oldest is first, so children precede their parents.
+  std::deque<std::pair<Pid, std::string>> all_ GOAKT_GUARDED_BY(mutex_);
   std::map<std::string, Pid, std::less<>> by_name_ GOAKT_GUARDED_BY(mutex_);
   std::optional<TimePoint> last_use_ GOAKT_GUARDED_BY(mutex_);
   std::vector<std::uint64_t> asks_ GOAKT_GUARDED_BY(mutex_);  // origins; some are over

@@ -4,6 +4,7 @@
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/ports/departure.h"
 #include "goakt/base/address.h"
 #include "goakt/base/errors.h"
 
@@ -83,8 +84,8 @@ Pid LocalActors::find_starting(std::string_view path) const {
 
 Result<Pid> LocalActors::find_descendant(std::string_view path) const {
   if (const Pid actor = find(path)) return actor;
-  // In the order in which a child that arrives passes these states. A local handle is a forwarder.
-  if (const Pid stand_in = find_moved(path); stand_in && !stand_in.is_local()) return stand_in;
+  // In the order in which a child that arrives passes these states.
+  if (const Pid stand_in = moves_of(system_).arrived.find_stand_in(path)) return stand_in;
   if (const Pid actor = actor_with_path(system_, path)) return actor;
   const Pid top = actor_with_path(system_, top_level_path(path));
   if (!top || internal::PidAccess::cell(top)->has(internal::kStarting | internal::kDeparting))
@@ -95,7 +96,8 @@ Result<Pid> LocalActors::find_descendant(std::string_view path) const {
 Result<bool> LocalActors::has_actor(std::string_view path) const {
   const std::string_view top = top_level_path(path);
   // In the order in which an actor passes these states.
-  if (find_starting(top)) return fail(ErrorCode::relocation_in_progress);
+  if (find_starting(top) || moves_of(system_).arrived.is_on_trial(top))
+    return fail(ErrorCode::relocation_in_progress);
   if (!find(top)) return false;
   if (are_actors_paused()) return fail(ErrorCode::relocation_in_progress);
   if (top == path) return true;

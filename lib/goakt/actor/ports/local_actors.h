@@ -62,8 +62,8 @@ class GOAKT_INTERNAL_API LocalActors {
   [[nodiscard]] Result<Pid> find_descendant(std::string_view path) const;
   // Returns all user actors at the top level, including those that are starting.
   std::vector<Pid> top_level_actors() const;
-  // Returns the former handle of a top-level actor that has moved to another node (move.h), or an
-  // empty one.
+  // Returns the former handle of an actor that has moved to another node (move.h), the stand-in of
+  // a descendant that has not started since its move, or an empty handle.
   Pid find_moved(std::string_view name) const;
   // Returns true if the actor or the grain with that path runs on this
   // node, or waits here for the end of its move. Error: relocation_in_progress while it is starting

@@ -5,15 +5,24 @@
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/messages.h"
+#include "goakt/actor/ports/belongings.h"
 #include "goakt/actor/ports/departure.h"
+#include "goakt/actor/ports/directory.h"
+#include "goakt/actor/ports/tree_inventory.h"
 #include "goakt/actor/ports/tree_walk.h"
+#include "goakt/actor/timers/own_timers.h"
+#include "goakt/actor/timers/scheduler.h"
+#include "goakt/actor/topics/topics.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/mutex.h"
 
 #include <algorithm>
 #include <chrono>
 #include <memory>
 #include <optional>
 #include <utility>
+#include <vector>
 
 namespace goakt::internal {
 
@@ -28,10 +37,6 @@ void poll_at_intervals(Cell& cell, std::function<bool(Cell&)> step, Duration int
   });
 }
 
-ArrivedTrees& arrived_trees_of(const System& system) {
-  return static_cast<Moves&>(*system.hooks.moves).arrived;
-}
-
 Result<ActorSnapshot> add_flow_state(const Cell& cell, ActorSnapshot snapshot) {
   try {
     const auto& flow = extension_or_null(cell)->flow;
@@ -43,10 +48,10 @@ Result<ActorSnapshot> add_flow_state(const Cell& cell, ActorSnapshot snapshot) {
 
 // Ends a move before the actor has been stopped for it.
 void stay(Cell& cell, Error why) {
-  cell.masked &= static_cast<std::uint8_t>(~kMaskDeparting);
-  cell.flags.fetch_and(~std::uint32_t{kDeparting}, std::memory_order_release);
+  const auto departure = std::static_pointer_cast<Departure>(extension_of(cell).departure);
+  end_departure(cell);
   enter_flow_phase(cell, FlowEndpoint::Phase::running);
-  take_departure(cell)->finish(unexpected(std::move(why)));
+  departure->finish(unexpected(std::move(why)));
 }
 
 // Returns why an actor cannot continue its move.
@@ -61,11 +66,16 @@ Status check_departure(Cell& cell) {
 // long mailbox is left to the new node.
 bool finish_work(Cell& cell, const MailboxMark& mark, TimePoint force_at) {
   const CellExtension& x = extension_of(cell);
+  if (is_unstarted(cell)) {
+    cell.masked |= kMaskDeparting;
+    return true;
+  }
   const bool is_forced = cell.system->clock.now() >= force_at;
-  if (mark.is_reached(cell) || is_forced) cell.masked |= kMaskDeparting;
+  if (mark.is_reached(cell) || is_forced || (cell.masked & kMaskHeld) != 0)
+    cell.masked |= kMaskDeparting;
   enter_flow_phase(cell, is_forced ? FlowEndpoint::Phase::forced : FlowEndpoint::Phase::settling);
-  return cell.masked == kMaskDeparting && x.async == nullptr && x.requests == nullptr &&
-         (!x.flow || is_forced || x.flow->is_settled());
+  return (cell.masked & ~kMaskHeld) == kMaskDeparting && x.async == nullptr &&
+         x.requests == nullptr && (!x.flow || is_forced || x.flow->is_settled());
 }
 
 // Pauses an actor and its descendants, from the top down, in preparation for a move. Stopping an
@@ -85,9 +95,19 @@ class TreeAtRest {
     if (!walk_ && !is_idle) return false;
     if (!walk_) begin_walk(top, TreeWalk::Mode::hold);
     if (is_idle && walk_->has_ended()) {
-      // Actors that were held early may have got messages from others. Senders outside the tree
-      // need not cease, so the number of passes is limited.
-      if (walk_->is_current(top) || ++repeats_ > kMaxRepeats) return true;
+      // Actors that were held early may have got messages from others, which may not be able to
+      // move. Senders outside the tree need not cease, so the passes are limited.
+      const TimePoint now = top.system->clock.now();
+      if (repeats_++ == 0) repeats_end_ = now + kRepeatTime;
+      if (repeats_ > kMaxRepeats || (repeats_ > kMinRepeats && now >= repeats_end_)) return true;
+      if (!is_unstarted(top) && count_unsendable(top) != 0) {
+        release();
+        walk_.reset();
+        mark_ = MailboxMark(top);
+        top.masked &= static_cast<std::uint8_t>(~kMaskDeparting);
+        return false;
+      }
+      if (walk_->is_current(top)) return true;
       begin_walk(top, TreeWalk::Mode::hold);
     } else if (top.system->clock.now() - walk_began_ >= patience_) {
       // A descendant may be waiting for the reply of an actor that is held. So may the top-level
@@ -100,19 +120,21 @@ class TreeAtRest {
   }
 
   // Requires that advance() has returned true.
-  void add_to(Cell& top, MovingTree& tree) { walk_->add_to(top, tree); }
+  Status add_to(Cell& top, MovingTree& tree) { return walk_->add_to(top, tree); }
 
   void release() {
     if (walk_) walk_->release();
   }
 
  private:
+  static constexpr int kMinRepeats = 1;
   static constexpr int kMaxRepeats = 8;
+  static constexpr Duration kRepeatTime = std::chrono::milliseconds(250);
 
   void begin_walk(Cell& top, TreeWalk::Mode mode) {
     release();
     walk_began_ = top.system->clock.now();
-    walk_.emplace(top, mode, force_at_, departure_of(top)->tree.encode_options);
+    walk_.emplace(top, mode, force_at_, departure_of(top)->tree);
   }
 
   TimePoint force_at_;
@@ -121,56 +143,54 @@ class TreeAtRest {
   TimePoint walk_began_;
   Duration patience_ = std::chrono::milliseconds(250);
   int repeats_ = 0;
+  TimePoint repeats_end_;
 };
 
-// Returns a tree without descendants.
-MovingTree tree_of(const Cell& top, const ActorSnapshot& snapshot) {
-  MovingTree tree{std::string(top.name()), snapshot ? snapshot->size() : 0};
-  if (!snapshot) tree.losses.push_back({tree.name, Loss::Kind::state, kSavesNoSnapshot});
-  return tree;
+// Calls the actor's post_stop after those of its descendants.
+void stop_in_move(Cell& cell) {
+  Departure& departure = join_departure(cell);
+  departure.keeps_notices = true;
+  departure.had_streams |= std::ranges::any_of(pid_of(cell).children(), [](const Pid& child) {
+    return !moves_with_parent(*PidAccess::cell(child));
+  });
+  // While both nodes subscribe, the actor would get a published message twice.
+  for (std::string& topic : Topics::subscribed_by(cell))
+    departure.topics.push_back(std::move(topic));
+  detach(cell, &CellExtension::subscriptions);
+  stop_for_move(cell);
 }
 
 // After an error, nothing has stopped.
-Status stop_for_move(Cell& cell, TreeAtRest& at_rest) {
+Status save_and_stop(Cell& cell, TreeAtRest& at_rest) {
   Departure& departure = *departure_of(cell);
-  ArrivedTrees& arrived = arrived_trees_of(*cell.system);
-  GOAKT_TRY(ActorSnapshot snapshot, call_save_snapshot(cell));
-  MovingTree tree = tree_of(cell, snapshot);
-  at_rest.add_to(cell, tree);
-  // Snapshots that still wait since the last move travel on.
-  for (Descendant& waiting : arrived.waiting_below(cell))
+  MovingTree tree{std::string(cell.name())};
+  GOAKT_TRY(tree.belongings, save_actor(cell, tree.name, departure.tree, tree.losses));
+  tree.snapshot_bytes = departure.snapshot ? departure.snapshot->size() : 0;
+  GOAKT_CHECK(at_rest.add_to(cell, tree));
+  // Descendants that still wait since the last move travel on.
+  for (Descendant& waiting : moves_of(*cell.system).arrived.waiting_below(cell))
     tree.descendants.push_back(std::move(waiting));
+  tree.belongings.has_backlog = cell.depth() != 0 && !tree.descendants.empty();
   GOAKT_CHECK(departure.tree.review(tree));
-  GOAKT_TRY(departure.snapshot, add_flow_state(cell, std::move(snapshot)));
-  departure.descendants = std::move(tree.descendants);
-  arrived.forget(cell);
-  // The new object subscribes again. Both at once would get a published message twice.
-  detach(cell, &CellExtension::subscriptions);
-  begin_stop(cell, StopMode::move, nullptr);
+  // Otherwise the snapshot is that of the last attempt, and has the flow already.
+  if (!is_unstarted(cell)) {
+    GOAKT_TRY(departure.snapshot, add_flow_state(cell, std::move(departure.snapshot)));
+  }
+  stop_in_move(cell);
   return {};
 }
 
-// Takes what an actor has had since its last move, if it has not started since.
-Status take_arrival(const Cell& cell, const Arrival& arrival, Departure& departure) {
-  MovingTree tree = tree_of(cell, arrival.snapshot);
-  tree.descendants = arrival.descendants;
-  GOAKT_CHECK(departure.tree.review(tree));
-  departure.snapshot = arrival.snapshot;
-  departure.descendants = std::move(tree.descendants);
-  return {};
-}
-
-// An actor that has not started since its last move has failed is stopped already.
-void move_unstarted(Cell& cell) {
-  CellExtension& x = extension_of(cell);
-  x.start.reset();
-  cancel_async(cell);
-  finish_all(std::exchange(x.completions, {}), Error(ErrorCode::relocation_in_progress));
-  x.stop_mode = StopMode::move;
-  cell.masked |= kMaskDeparting;
-  detach(cell, &CellExtension::subscriptions);
-  end_life(cell);
-  cell.system->hooks.moves->on_stopped_for_move(cell);
+// Makes `departure` that of a top-level actor.
+void attach_departure(Cell& cell, const std::shared_ptr<Departure>& departure) {
+  // The actor has not started since its last move has failed.
+  if (const auto earlier = take_departure(cell)) {
+    departure->notices = std::exchange(earlier->notices, {});
+    departure->topics = std::move(earlier->topics);
+    departure->has_state = earlier->has_state;
+    departure->keeps_notices = true;
+  }
+  cell.flags.fetch_or(kDeparting, std::memory_order_release);
+  extension_of(cell).departure = departure;
 }
 
 void depart(Cell& cell, const std::shared_ptr<Departure>& departure, TimePoint force_at) {
@@ -178,23 +198,13 @@ void depart(Cell& cell, const std::shared_ptr<Departure>& departure, TimePoint f
     departure->finish(fail(ErrorCode::relocation_in_progress, "the actor is moving already"));
     return;
   }
-  CellExtension& x = extension_of(cell);
-  const bool is_unstarted = x.start && x.start->after_move;
-  if (is_unstarted) {
-    if (Status taken = take_arrival(cell, *x.start->after_move, *departure); !taken) {
-      departure->finish(unexpected(std::move(taken).error()));
-      return;
-    }
-  }
-  cell.flags.fetch_or(kDeparting, std::memory_order_release);
-  x.departure = departure;
-  if (is_unstarted) return move_unstarted(cell);
+  attach_departure(cell, departure);
   // Before the mark is taken, so that it includes the last message for a consumer.
   enter_flow_phase(cell, FlowEndpoint::Phase::settling);
   poll_in_turn(cell, [at_rest = std::make_shared<TreeAtRest>(cell, force_at)](Cell& actor) {
     Status proceeds = check_departure(actor);
     if (proceeds && !at_rest->advance(actor)) return false;
-    if (proceeds) proceeds = stop_for_move(actor, *at_rest);
+    if (proceeds) proceeds = save_and_stop(actor, *at_rest);
     if (proceeds) return true;
     at_rest->release();
     stay(actor, std::move(proceeds).error());
@@ -202,22 +212,105 @@ void depart(Cell& cell, const std::shared_ptr<Departure>& departure, TimePoint f
   });
 }
 
-// Ends a move after the actor has been stopped for it.
+// Ends a move after the actor and its descendants have been stopped for it.
 void continue_here(Cell& cell) {
   CellExtension& x = extension_of(cell);
-  const auto departure = take_departure(cell);
+  Departure* const departure = departure_of(cell);
+  if (departure == nullptr || !departure->has_stopped || cell.has(kStopping)) return;
   if (departure->must_stop) return end_stopped(cell);
+  departure->has_stopped = false;
+  const std::vector<Pid> children = pid_of(cell).children();
+  const bool has_own_children = std::ranges::any_of(
+      children, [](const Pid& child) { return !PidAccess::cell(child)->has(kFromOutside); });
+  const bool was_suspended = cell.has(kSuspended);
+  const bool was_restarting = is_restarting(cell);
+  const bool was_held = (cell.masked & kMaskHeld) != 0;
+  const bool keeps_object = cell.actor != nullptr && (has_own_children || was_suspended ||
+                                                      (departure->has_state && !was_restarting));
   cell.masked &= static_cast<std::uint8_t>(~kMaskDeparting);
   cell.flags.fetch_and(~std::uint32_t{kDeparting}, std::memory_order_release);
-  x.arrival = std::make_shared<Arrival>(Arrival{.snapshot = std::move(departure->snapshot),
-                                                .descendants = std::move(departure->descendants),
-                                                .make_child = departure->tree.make_child});
+  x.arrival = std::make_shared<Arrival>(Arrival{.snapshot = std::move(departure->snapshot)});
   x.stop_mode = StopMode::restart;
-  begin_start(cell);
+  // Before the parent, whose pre_start_async may ask them.
+  for (const Pid& child : children) post(child, [](Cell& below) { continue_here(below); });
+  // The failure from before the move has to take its course.
+  if (was_suspended)
+    post(pid_of(cell), [](Cell& again) { suspend(again, "it was suspended before its move"); });
+  else if (was_restarting && keeps_object)
+    request_stop(pid_of(cell), StopMode::restart, nullptr);
+  else if (was_held)
+    post(pid_of(cell), [](Cell& again) {
+      static_cast<void>(hold_messages(again, "it was suspended before its move"));
+    });
+  begin_start(cell, keeps_object);
 }
 
-// Its tree has moved already, so a child that cannot read its snapshot starts without it.
-Status restore_child(Cell& cell, const std::string& snapshot) {
+// Turns the cells of a tree that has stopped into forwarders. It works from the bottom up, because
+// an actor leaves the node after its children. The last owner reports the losses.
+class TreeForwarding : public std::enable_shared_from_this<TreeForwarding> {
+ public:
+  enum class Way : std::uint8_t { onward, back };
+
+  TreeForwarding(Destination destination, Way way, std::function<void(std::vector<Loss>)> done)
+      : destination_(std::move(destination)), way_(way), done_(std::move(done)) {}
+
+  TreeForwarding(const TreeForwarding&) = delete;
+  TreeForwarding& operator=(const TreeForwarding&) = delete;
+
+  ~TreeForwarding() { done_(std::move(losses_)); }
+
+  // The actor owns `parent` until it has left, and its children own the like of it.
+  void visit(Cell& cell, const std::shared_ptr<void>& parent) {
+    const auto self = shared_from_this();
+    const std::shared_ptr<void> token(nullptr, [self, parent, actor = pid_of(cell)](void*) {
+      post(actor, [self, parent](Cell& in_turn) { self->forward(in_turn); });
+    });
+    for (const Pid& child : pid_of(cell).children())
+      post(child, [self, token](Cell& below) { self->visit(below, token); });
+  }
+
+ private:
+  void forward(Cell& cell) {
+    if (cell.has(kStopping) || departure_of(cell) == nullptr) return;
+    const std::string path = tree_path_of(cell);
+    const bool is_back = way_ == Way::back;
+    if (is_top_level(cell))
+      add(moves_of(*cell.system).arrived.send_on(path, destination_, is_back));
+    else if (!is_back && !destination_.descendants.contains(path))
+      return abandon(cell, path);
+    const Address address = address_at(destination_, path);
+    auto route = destination_.route(pid_of(cell), address);
+    if (!route) return;
+    if (const std::uint64_t count = count_unsendable(cell); count != 0)
+      add({loss_of_unsendable(path, count)});
+    forwarders_of(*cell.system).add(cell, address, std::move(route), is_back);
+  }
+
+  void abandon(Cell& cell, const std::string& path) {
+    if (!departure_of(cell)->is_saved)
+      add({{path, Loss::Kind::child, "it was spawned while its tree stopped"}});
+    const std::size_t count =
+        extension_of(cell).stash.size() + static_cast<std::size_t>(cell.depth());
+    if (count != 0)
+      add({{path, Loss::Kind::messages, std::to_string(count) + " in its mailbox and its stash"}});
+    end_stopped(cell);
+  }
+
+  void add(const std::vector<Loss>& losses) {
+    MutexLock lock(mutex_);
+    losses_.insert(losses_.end(), losses.begin(), losses.end());
+  }
+
+  const Destination destination_;
+  const Way way_;
+  const std::function<void(std::vector<Loss>)> done_;
+  Mutex mutex_;
+  std::vector<Loss> losses_;
+};
+
+// The actor starts without its snapshot. Its tree goes back to the source if that is still
+// possible.
+Status restore_or_report(Cell& cell, const std::string& snapshot) {
   Status restored;
   try {
     restored = cell.actor->restore_snapshot(snapshot);
@@ -225,8 +318,8 @@ Status restore_child(Cell& cell, const std::string& snapshot) {
     restored = unexpected(current_exception_error());
   }
   if (restored) return {};
-  arrived_trees_of(*cell.system)
-      .on_restore_failed(cell, std::move(restored).error().while_doing("restore_snapshot"));
+  moves_of(*cell.system)
+      .arrived.on_restore_failed(cell, std::move(restored).error().while_doing("restore_snapshot"));
   if (cell.factory == nullptr) return {};
   delete std::exchange(cell.actor, nullptr);
   cell.actor = cell.factory->make().release();
@@ -234,6 +327,68 @@ Status restore_child(Cell& cell, const std::string& snapshot) {
 }
 
 }  // namespace
+
+Departure::~Departure() {
+  for (Message& notice : notices) drop_control(notice.release());
+}
+
+void Departure::on_detach(Cell& cell) {
+  scheduler_of(*cell.system).release_owned(pid_of(cell));
+  finish(fail(ErrorCode::dead));
+}
+
+Moves& moves_of(const System& system) {
+  return static_cast<Moves&>(*system.hooks.moves);
+}
+
+Departure& join_departure(Cell& cell) {
+  CellExtension& x = extension_of(cell);
+  if (!x.departure) x.departure = std::make_shared<Departure>();
+  cell.masked |= kMaskDeparting;
+  cell.flags.fetch_or(kDeparting, std::memory_order_release);
+  return *departure_of(cell);
+}
+
+void end_departure(Cell& cell) {
+  cell.masked &= static_cast<std::uint8_t>(~kMaskDeparting);
+  cell.flags.fetch_and(~std::uint32_t{kDeparting}, std::memory_order_release);
+  if (is_unstarted(cell)) return;
+  scheduler_of(*cell.system).release_owned(pid_of(cell));
+  const auto departure = take_departure(cell);
+  if (!departure) return;
+  for (const std::string& topic : departure->topics) topics_of(*cell.system).subscribe(cell, topic);
+  for (Message& notice : std::exchange(departure->notices, {}))
+    post_control(cell, PidAccess::generation(pid_of(cell)), notice.release(), nullptr);
+}
+
+Address address_at(const Destination& destination, std::string_view path) {
+  if (top_level_path(path) == path) return destination.address;
+  return destination.address.with_path(path);
+}
+
+Destination way_back(System& system, const Address& source) {
+  return {source, [directory = system.ports.directory](const Pid& actor, const Address& to) {
+            return directory ? directory->route_to_source(actor, to) : nullptr;
+          }};
+}
+
+void send_back(const Pid& top, const Address& source, std::function<void()> done) {
+  const auto forwarding = std::make_shared<TreeForwarding>(
+      way_back(*PidAccess::cell(top)->system, source), TreeForwarding::Way::back,
+      [done = std::move(done)](const std::vector<Loss>&) { done(); });
+  // It succeeds in the actor's turn.
+  const auto on_stopped = [top, forwarding](const Result<ActorSnapshot>& stopped) {
+    if (!stopped) return;
+    Cell& cell = *PidAccess::cell(top);
+    if (has_cluster_name(cell)) cell.system->hooks.names->release(cell);
+    forwarding->visit(cell, nullptr);
+  };
+  post(top, [departure = std::make_shared<Departure>(on_stopped)](Cell& cell) {
+    if (cell.has(kStopping)) return;
+    attach_departure(cell, departure);
+    stop_in_move(cell);
+  });
+}
 
 void poll_in_turn(Cell& cell, std::function<bool(Cell&)> step) {
   poll_at_intervals(cell, std::move(step), std::chrono::milliseconds(1));
@@ -245,21 +400,51 @@ void Moves::on_destroy() {
 
 Status Moves::restore(Cell& cell, const Arrival& arrival) {
   if (!arrival.snapshot) return {};
-  if (!is_top_level(cell)) return restore_child(cell, *arrival.snapshot);
-  const auto& flow = extension_of(cell).flow;
-  if (!flow) return cell.actor->restore_snapshot(*arrival.snapshot);
-  GOAKT_TRY(const ActorSnapshot snapshot, flow->unpack(*arrival.snapshot));
-  return snapshot ? cell.actor->restore_snapshot(*snapshot) : Status();
+  CellExtension& x = extension_of(cell);
+  ActorSnapshot unpacked;
+  if (x.flow) {
+    GOAKT_TRY(unpacked, x.flow->unpack(*arrival.snapshot));
+  }
+  const ActorSnapshot& snapshot = x.flow ? unpacked : arrival.snapshot;
+  if (!snapshot || (x.start && x.start->keeps_object)) return {};
+  // After a move that has failed, the core handles the error.
+  if (!x.start && (arrival.is_last_resort || !is_top_level(cell)))
+    return restore_or_report(cell, *snapshot);
+  return cell.actor->restore_snapshot(*snapshot);
 }
 
 void Moves::on_arrived(Cell& cell, const Arrival& arrival) {
-  if (is_top_level(cell))
-    arrived.add(cell, arrival);
-  else
-    arrived.on_child_started(cell);
+  const Departure* const departure = departure_of(cell);
+  if (departure == nullptr) return arrived.on_started(cell, arrival);
+  // The streams that PostStart has begun have ended with post_stop.
+  const bool has_post_start =
+      cell.local_head != nullptr && cell.local_head->type == &message_type<PostStart>();
+  if (departure->had_streams && !has_post_start) send_post_start(cell);
+  // Otherwise, the next move has begun.
+  if (!cell.has(kDeparting)) end_departure(cell);
+}
+
+bool Moves::take_notice(Cell& cell, Envelope* notice) {
+  if (const auto* moved = notice->as<MovedTimers>()) {
+    own_timers_of(cell).adopt_of_grain(cell, *moved);
+    drop_control(notice);
+    return true;
+  }
+  const CellExtension* const x = extension_or_null(cell);
+  if (x == nullptr || !x->departure || !departure_of(cell)->keeps_notices) return false;
+  departure_of(cell)->notices.emplace_back(notice);
+  return true;
+}
+
+Pid Moves::find_moved(Cell& watcher, std::string_view address) {
+  return unpack_handle(*watcher.system, address);
 }
 
 void Moves::stop(Cell& cell, StopMode mode, CompletionPtr completion) {
+  if (mode == StopMode::move) {
+    if (cell.has(kStopping | kMoved)) return;
+    return moves_with_parent(cell) ? stop_in_move(cell) : begin_stop(cell, StopMode::stop, nullptr);
+  }
   if (cell.has(kMoved))
     return forward_command(cell,
                            mode == StopMode::restart ? RemoteCommand::restart : RemoteCommand::stop,
@@ -268,17 +453,19 @@ void Moves::stop(Cell& cell, StopMode mode, CompletionPtr completion) {
     if (completion) completion->finish(fail(ErrorCode::relocation_in_progress));
     return;
   }
-  // The stop waits until it is known which node has the actor, unless this node stops.
+  // The stop waits until it is known which node has the actor, unless its parent or its node ends.
   if (completion) extension_of(cell).completions.push_back(std::move(completion));
   Departure& departure = *departure_of(cell);
   departure.must_stop = true;
   departure.forwards_stop = true;
-  if (departure.has_stopped && !cell.system->running()) end_stopped(cell);
+  const bool is_final = is_top_level(cell) ? !cell.system->running() : cell.parent->has(kStopping);
+  if (departure.has_stopped && is_final && !cell.has(kStopping)) end_stopped(cell);
 }
 
 void Moves::on_stopped_for_move(Cell& cell) {
   Departure& departure = *departure_of(cell);
   departure.has_stopped = true;
+  if (!is_top_level(cell)) return;
   if (departure.must_stop) return end_stopped(cell);
   if (!departure.finish(departure.snapshot)) continue_here(cell);
 }
@@ -295,7 +482,24 @@ const Arrival* arrival_of(const Pid& actor) {
 }
 
 void observe_losses(ActorSystem& system, LossObserver observer) {
-  internal::arrived_trees_of(internal::System::of(system)).set_observer(std::move(observer));
+  moves_of(internal::System::of(system)).arrived.set_observer(std::move(observer));
+}
+
+void set_move_services(ActorSystem& system, std::shared_ptr<const MoveServices> services) {
+  moves_of(internal::System::of(system)).set_services(std::move(services));
+}
+
+Status expect_arrival(ActorSystem& system, const Arrival& arrival) {
+  return moves_of(internal::System::of(system)).arrived.expect(arrival);
+}
+
+Result<std::vector<Loss>> await_arrival(ActorSystem& system, const Arrival& arrival,
+                                        Status spawned) {
+  return moves_of(internal::System::of(system)).arrived.await(arrival, std::move(spawned));
+}
+
+bool is_on_trial(ActorSystem& system, std::string_view name) {
+  return moves_of(internal::System::of(system)).arrived.is_on_trial(name);
 }
 
 std::function<void()> begin_move(const Pid& actor, Duration grace,
@@ -315,18 +519,24 @@ std::function<void()> begin_move(const Pid& actor, Duration grace,
   });
   internal::post(actor, [departure, finally = std::move(finally),
                          force_at = time_after(now, grace / 2)](Cell& cell) {
-    departure->has_begun = true;
-    internal::depart(cell, departure, force_at);
+    internal::poll_in_turn(cell, [departure, finally, force_at](Cell& top) {
+      // The last move has not ended yet.
+      if (moves_of(*top.system).arrived.is_held(top)) return departure->is_done();
+      departure->has_begun = true;
+      internal::depart(top, departure, force_at);
+      return true;
+    });
   });
   return [departure] { departure->finish(fail(ErrorCode::request_canceled)); };
 }
 
-void finish_move(const Pid& actor, std::string address, std::shared_ptr<RemoteRoute> route,
-                 std::function<void()> done) {
-  // Calls `done` when the task is destroyed, also if the actor has stopped with the system.
-  const std::shared_ptr<void> finally(nullptr, [done = std::move(done)](void*) { done(); });
-  internal::post(actor, [address = std::move(address), route = std::move(route), finally](
-                            Cell& cell) { forwarders_of(*cell.system).add(cell, address, route); });
+void finish_move(const Pid& actor, Destination destination,
+                 std::function<void(std::vector<Loss>)> done) {
+  using internal::TreeForwarding;
+  // Its destructor calls `done`, also if the actor has stopped with the system.
+  const auto forwarding = std::make_shared<TreeForwarding>(
+      std::move(destination), TreeForwarding::Way::onward, std::move(done));
+  internal::post(actor, [forwarding](Cell& cell) { forwarding->visit(cell, nullptr); });
 }
 
 void cancel_move(const Pid& actor) {
@@ -340,7 +550,8 @@ bool is_moving(const Pid& actor) {
 void stop_on_this_node(const Pid& actor) {
   internal::post(actor, [](Cell& cell) {
     if (cell.has(internal::kMoved)) return;
-    if (cell.has(internal::kStoppedForMove) && departure_of(cell))
+    if (cell.has(internal::kStoppedForMove) &&
+        extension_of(cell).stop_mode == internal::StopMode::move)
       departure_of(cell)->must_stop = true;
     else
       begin_stop(cell, internal::StopMode::stop, nullptr);

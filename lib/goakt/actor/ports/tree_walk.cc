@@ -4,6 +4,7 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/ports/belongings.h"
 #include "goakt/actor/ports/departure.h"
 #include "goakt/actor/ports/local_actors.h"
 #include "goakt/actor/ports/tree_inventory.h"
@@ -11,6 +12,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -37,7 +39,50 @@ std::uint64_t messages_waiting_for(System& system, const Pid& actor) {
   return count;
 }
 
+// An exception becomes an error.
+Result<ActorSnapshot> call_save_snapshot(const Cell& cell) {
+  try {
+    return cell.actor->save_snapshot();
+  } catch (...) {
+    return unexpected(current_exception_error().while_doing("save_snapshot"));
+  }
+}
+
+bool has_failed(const Cell& cell) {
+  return is_restarting(cell) || (cell.has(kSuspended) && !is_unstarted(cell));
+}
+
 }  // namespace
+
+Result<Belongings> save_actor(Cell& cell, const std::string& path, const TreeMove& how,
+                              std::vector<Loss>& losses) {
+  Departure& departure = *departure_of(cell);
+  const auto lose = [&](std::string reason) {
+    losses.push_back({path, Loss::Kind::state, std::move(reason)});
+  };
+  if ((cell.masked & kMaskHeld) != 0 && !how.is_last_resort) return fail(ErrorCode::suspended);
+  if (is_unstarted(cell)) {
+    departure.snapshot = extension_of(cell).start->after_move->snapshot;
+    if (departure.has_state) lose("it saves no snapshot");
+  } else if (has_failed(cell)) {
+    departure.snapshot.reset();
+    departure.has_state = !is_stateless(cell);
+    if (departure.has_state) lose("it has failed, and is suspended or restarting");
+  } else {
+    Result<ActorSnapshot> snapshot = call_save_snapshot(cell);
+    if (!snapshot && !how.is_last_resort) return unexpected(std::move(snapshot).error());
+    departure.has_state = !snapshot || (!*snapshot && !is_stateless(cell));
+    if (departure.has_state) lose(snapshot ? "it saves no snapshot" : snapshot.error().message());
+    departure.snapshot = snapshot ? *std::move(snapshot) : ActorSnapshot();
+  }
+  departure.is_saved = true;
+  if (const std::uint64_t count = count_unsendable(cell); count != 0)
+    losses.push_back(loss_of_unsendable(path, count));
+  Belongings belongings = pack_belongings(cell);
+  belongings.topics.insert(belongings.topics.end(), departure.topics.begin(),
+                           departure.topics.end());
+  return belongings;
+}
 
 struct TreeWalk::Pass : std::enable_shared_from_this<Pass> {
   using Token = std::shared_ptr<void>;
@@ -46,10 +91,11 @@ struct TreeWalk::Pass : std::enable_shared_from_this<Pass> {
     Pid actor;
     Descendant descendant;
     std::vector<Loss> losses = {};
+    std::optional<Error> error = {};
   };
 
-  Pass(Mode how, TimePoint forced_at, TreeMove::EncodeOptions encode)
-      : mode(how), force_at(forced_at), encode_options(std::move(encode)) {}
+  Pass(Mode how, TimePoint forced_at, TreeMove of_tree)
+      : mode(how), force_at(forced_at), tree(std::move(of_tree)) {}
 
   void visit_children(Cell& parent, const std::string& parent_path, const Token& token) {
     for (const Pid& child : pid_of(parent).children())
@@ -69,56 +115,51 @@ struct TreeWalk::Pass : std::enable_shared_from_this<Pass> {
              const Token& token) {
     if (is_released || cell.has(kStopping)) return true;
     const bool is_forced = cell.system->clock.now() >= force_at;
-    const bool is_restarting = cell.has(kRestarting | kAwaitsRestart);
-    const bool has_failed = is_restarting || cell.has(kSuspended);
-    const bool has_work = is_restarting || (!has_failed && !is_held && !mark.is_reached(cell));
+    const bool is_stuck = has_failed(cell) || is_unstarted(cell);
+    const bool takes_messages = !is_stuck && !is_held && (cell.masked & kMaskHeld) == 0;
+    const bool has_work = is_restarting(cell) || (takes_messages && !mark.is_reached(cell));
     if (has_work && !is_forced) return false;
     if (mode == Mode::hold) {
-      if (!std::exchange(is_held, true)) hold(cell);
-      const CellExtension* const x = extension_or_null(cell);
-      if (!has_failed && x != nullptr && (x->async != nullptr || x->requests != nullptr))
-        return false;
-      save(cell, path, has_failed);
+      if (!std::exchange(is_held, true) && !hold(cell)) return true;
+      const CellExtension& x = extension_of(cell);
+      if (!is_stuck && (x.async != nullptr || x.requests != nullptr)) return false;
+      save(cell, path);
     }
     visit_children(cell, path, token);
     return true;
   }
 
-  void hold(Cell& cell) {
+  // Returns false if the pass has ended.
+  bool hold(Cell& cell) {
     MutexLock lock(mutex);
-    if (is_released) return;
-    cell.masked |= kMaskDeparting;
+    if (is_released) return false;
+    join_departure(cell).keeps_notices = true;
     held.push_back(pid_of(cell));
+    return true;
   }
 
-  void save(Cell& cell, const std::string& path, bool has_failed) {
+  void save(Cell& cell, const std::string& path) {
     Saved one{pid_of(cell), {path, cell.kind->name}};
-    const auto lose = [&](Loss::Kind kind, std::string reason) {
-      one.losses.push_back({path, kind, std::move(reason)});
-    };
     if (cell.has(kFromOutside)) {
-      if (auto options = encode_options(LocalActors::options_of(one.actor).actor))
+      if (auto options = tree.encode_options(LocalActors::options_of(one.actor).actor))
         one.descendant.options = *std::move(options);
+      else if (tree.is_last_resort)
+        one.losses.push_back({path, Loss::Kind::child, options.error().message()});
       else
-        lose(Loss::Kind::child, options.error().message());
+        one.error = std::move(options).error();
     }
-    if (has_failed)
-      lose(Loss::Kind::state, "it has failed, and is suspended or restarting");
-    else if (auto snapshot = call_save_snapshot(cell); !snapshot)
-      lose(Loss::Kind::state, snapshot.error().message());
-    else if (*snapshot)
-      one.descendant.snapshot = *std::move(snapshot);
+    if (auto belongings = save_actor(cell, path, tree, one.losses))
+      one.descendant.belongings = *std::move(belongings);
     else
-      lose(Loss::Kind::state,
-           std::string(kSavesNoSnapshot) +
-               (cell.has(kFromOutside) ? "" : ", and only its parent spawns it"));
+      one.error = std::move(belongings).error();
+    one.descendant.snapshot = departure_of(cell)->snapshot;
     MutexLock lock(mutex);
     saved.push_back(std::move(one));
   }
 
   const Mode mode;
   const TimePoint force_at;
-  const TreeMove::EncodeOptions encode_options;
+  const TreeMove tree;
 
   Mutex mutex;
   std::atomic<bool> is_released{false};  // is set while the mutex is held
@@ -126,8 +167,8 @@ struct TreeWalk::Pass : std::enable_shared_from_this<Pass> {
   std::vector<Saved> saved GOAKT_GUARDED_BY(mutex);
 };
 
-TreeWalk::TreeWalk(Cell& top, Mode mode, TimePoint force_at, TreeMove::EncodeOptions encode_options)
-    : pass_(std::make_shared<Pass>(mode, force_at, std::move(encode_options))) {
+TreeWalk::TreeWalk(Cell& top, Mode mode, TimePoint force_at, const TreeMove& how)
+    : pass_(std::make_shared<Pass>(mode, force_at, how)) {
   const auto token = std::make_shared<char>();
   token_ = token;
   pass_->visit_children(top, std::string(top.name()), token);
@@ -142,8 +183,7 @@ void TreeWalk::release() {
   pass_->is_released = true;
   const std::vector<Pid> held = std::exchange(pass_->held, {});
   lock.unlock();
-  for (const Pid& actor : held)
-    post(actor, [](Cell& cell) { cell.masked &= static_cast<std::uint8_t>(~kMaskDeparting); });
+  for (const Pid& actor : held) post(actor, [](Cell& cell) { end_departure(cell); });
 }
 
 bool TreeWalk::is_current(Cell& top) const {
@@ -156,29 +196,20 @@ bool TreeWalk::is_current(Cell& top) const {
          });
 }
 
-void TreeWalk::add_to(Cell& top, MovingTree& tree) {
+Status TreeWalk::add_to(Cell& top, MovingTree& tree) {
   std::set<std::string> unsaved;
   for (TreeMember& member : inventory_of(pid_of(top))) unsaved.insert(std::move(member.path));
   unsaved.erase(tree.name);
   MutexLock lock(pass_->mutex);
   for (Pass::Saved& one : std::exchange(pass_->saved, {})) {
     if (has_left_tree(one.actor) || unsaved.erase(one.descendant.path) == 0) continue;
-    if (const std::uint64_t count = messages_waiting_for(*top.system, one.actor); count != 0)
-      one.losses.push_back({one.descendant.path, Loss::Kind::messages,
-                            std::to_string(count) + " in its mailbox and its stash"});
+    if (one.error) return unexpected(std::move(*one.error).while_doing(one.descendant.path));
+    one.descendant.belongings.has_backlog = messages_waiting_for(*top.system, one.actor) != 0;
     tree.losses.insert(tree.losses.end(), one.losses.begin(), one.losses.end());
     tree.descendants.push_back(std::move(one.descendant));
   }
-  for (const std::string& path : unsaved)
-    tree.losses.push_back({path, Loss::Kind::child, "it was spawned while its tree stopped"});
-}
-
-Result<ActorSnapshot> call_save_snapshot(const Cell& cell) {
-  try {
-    return cell.actor->save_snapshot();
-  } catch (...) {
-    return unexpected(current_exception_error().while_doing("save_snapshot"));
-  }
+  if (unsaved.empty() || pass_->tree.is_last_resort) return {};
+  return fail(ErrorCode::request_timeout, *unsaved.begin() + " was spawned while its tree stopped");
 }
 
 }  // namespace goakt::internal

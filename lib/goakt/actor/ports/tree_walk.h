@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 namespace goakt::internal {
 
@@ -25,7 +26,7 @@ class TreeWalk {
   };
 
   // Begins the pass. From `force_at` on, it no longer waits for mailboxes.
-  TreeWalk(Cell& top, Mode mode, TimePoint force_at, TreeMove::EncodeOptions encode_options);
+  TreeWalk(Cell& top, Mode mode, TimePoint force_at, const TreeMove& how);
 
   Mode mode() const;
 
@@ -38,8 +39,8 @@ class TreeWalk {
 
   // Returns false if a descendant has got a message, has been spawned or has ended since.
   bool is_current(Cell& top) const;
-  // Moves the descendants and their losses to `tree`.
-  void add_to(Cell& top, MovingTree& tree);
+  // Moves the descendants and their losses to `tree`. Fails if one of them could not be saved.
+  Status add_to(Cell& top, MovingTree& tree);
 
  private:
   struct Pass;
@@ -49,10 +50,9 @@ class TreeWalk {
   std::weak_ptr<void> token_;
 };
 
-// Returns the result of Actor::save_snapshot. An exception becomes an error.
-Result<ActorSnapshot> call_save_snapshot(const Cell& cell);
-
-// The reason of the loss of an actor's state if that is empty.
-inline constexpr const char* kSavesNoSnapshot = "it saves no snapshot";
+// Puts the snapshot of an actor that is held into its Departure, and returns what else it takes
+// along. Adds what it cannot to `losses`. Error: that of save_snapshot, except as a last resort.
+Result<Belongings> save_actor(Cell& cell, const std::string& path, const TreeMove& how,
+                              std::vector<Loss>& losses);
 
 }  // namespace goakt::internal

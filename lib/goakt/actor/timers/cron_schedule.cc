@@ -32,6 +32,21 @@ Result<CronSchedule> CronSchedule::start(CronExpression expression, Zone zone, c
   return schedule;
 }
 
+void CronSchedule::pack(MovingTimer& timer) const {
+  timer.cron = text();
+  timer.zone = zone_.name();
+  timer.cron_due = due_.time_since_epoch().count();
+}
+
+Result<CronSchedule> CronSchedule::unpack(const MovingTimer& timer, const Clock& clock) {
+  GOAKT_TRY(CronExpression expression, CronExpression::parse(timer.cron));
+  GOAKT_TRY(const Zone zone, Zone::named(timer.zone));
+  CronSchedule schedule(std::move(expression), zone);
+  schedule.offset_ = offset_of(clock);
+  schedule.due_ = std::chrono::sys_seconds(std::chrono::seconds(timer.cron_due));
+  return schedule;
+}
+
 bool CronSchedule::resume(const Clock& clock) {
   offset_ = offset_of(clock);
   return continue_after(whole_seconds(clock.wall()));

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/message/moving_tree.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/formats/cron.h"
 #include "goakt/base/result.h"
@@ -19,6 +20,10 @@ class CronSchedule {
   // Error: trigger_expired if no time is left.
   [[nodiscard]] static Result<CronSchedule> start(CronExpression expression, Zone zone,
                                                   const Clock& clock);
+
+  // Take the schedule to another node. A run that has become due meanwhile is not skipped.
+  void pack(MovingTimer& timer) const;
+  [[nodiscard]] static Result<CronSchedule> unpack(const MovingTimer& timer, const Clock& clock);
 
   // The time of the next run.
   std::chrono::sys_seconds due() const { return due_; }

@@ -4,7 +4,9 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/ports/belongings.h"
 #include "goakt/actor/receive_context.h"
 #include "goakt/base/checked_time.h"
 
@@ -22,12 +24,6 @@ OwnTimers* timers_or_null(const Cell& cell) {
   return x == nullptr ? nullptr : static_cast<OwnTimers*>(x->timers.get());
 }
 
-OwnTimers& timers_of(Cell& cell) {
-  CellExtension& x = extension_of(cell);
-  if (!x.timers) x.timers = std::make_unique<OwnTimers>();
-  return *timers_or_null(cell);
-}
-
 // Returns true if the timer counts in CellExtension::one_shot_timers.
 bool is_waiting_one_shot(const OwnTimer& timer) {
   return !timer.is_repeated() && timer.pending != 0;
@@ -42,6 +38,96 @@ void report_dropped_timer(Cell& cell, OwnTimer& timer) {
 }
 
 }  // namespace
+
+OwnTimers& own_timers_of(Cell& cell) {
+  CellExtension& x = extension_of(cell);
+  if (!x.timers) x.timers = std::make_unique<OwnTimers>();
+  return *timers_or_null(cell);
+}
+
+bool has_movable_timer(Cell& cell) {
+  const OwnTimers* const timers = timers_or_null(cell);
+  return timers != nullptr && std::ranges::any_of(timers->pack(cell), [](const MovingTimer& timer) {
+           return timer.message.has_value();
+         });
+}
+
+std::vector<MovingTimer> OwnTimers::pack(Cell& cell) const {
+  std::unordered_map<std::uint64_t, MovingTimer> fired;
+  if (std::ranges::any_of(by_id_, [](const auto& entry) { return !entry.second.message; }))
+    visit_mailbox(cell, [&](const Envelope& envelope) {
+      if (const auto* const due = envelope.as<TimerFired>(); due != nullptr && due->message)
+        pack_message(*cell.system, due->message, fired[due->timer]);
+    });
+  std::vector<MovingTimer> packed;
+  const TimePoint now = cell.system->clock.now();
+  for (const auto& [reference, id] : by_reference_) {
+    const OwnTimer& timer = by_id_.at(id);
+    MovingTimer moving;
+    if (timer.message)
+      pack_message(*cell.system, timer.message, moving);
+    else if (fired.contains(id))
+      moving = std::move(fired.at(id));
+    else
+      continue;  // A bounded mailbox has dropped it.
+    moving.reference = reference;
+    moving.interval = timer.interval;
+    if (timer.times)
+      timer.times->pack(moving);
+    else
+      moving.remaining = timer.due - now;
+    packed.push_back(std::move(moving));
+  }
+  // Overdue timers fire in the order in which they are set.
+  std::ranges::stable_sort(packed, {}, &MovingTimer::remaining);
+  return packed;
+}
+
+Status OwnTimers::adopt(Cell& cell, const MovingTimer& moved, TimePoint arrived_at) {
+  if (contains(moved.reference)) return {};
+  OwnTimer timer;
+  GOAKT_TRY(timer.message, unpack_message(*cell.system, moved));
+  if (!moved.cron.empty()) {
+    GOAKT_TRY(timer.times, CronSchedule::unpack(moved, cell.system->clock));
+  }
+  timer.reference = moved.reference;
+  timer.due = time_after(arrived_at, std::max(moved.remaining, Duration::zero()));
+  timer.interval = moved.interval;
+  set(cell, std::move(timer));
+  return {};
+}
+
+void OwnTimers::adopt_of_grain(Cell& cell, const MovedTimers& moved) {
+  for (const MovingTimer& timer : moved.timers) {
+    if (std::ranges::count(cancelled_early_, timer.reference) != 0) continue;
+    if (const Status adopted = adopt(cell, timer, cell.system->clock.now()); !adopted) {
+      const std::string path = path_of(cell);
+      dead_letter(*cell.system, path, path, timer.type, adopted.error());
+    }
+  }
+  cancelled_early_ = {};
+}
+
+void OwnTimers::note_cancelled(const Cell& cell, std::string_view reference) {
+  constexpr std::int64_t kEarlyMs = 10'000;
+  constexpr std::size_t kMaxNoted = 16;
+  if (!cell.has(kGrain) || !cell.system->ports.grains || cancelled_early_.size() == kMaxNoted ||
+      cell.system->now_ms() - cell.started_ms.load(std::memory_order_relaxed) > kEarlyMs)
+    return;
+  if (std::ranges::count(cancelled_early_, reference) == 0)
+    cancelled_early_.emplace_back(reference);
+}
+
+void OwnTimers::send_after_grain(Cell& cell) {
+  MovedTimers moved{pack(cell)};
+  std::erase_if(moved.timers, [](const MovingTimer& timer) { return !timer.message; });
+  if (moved.timers.empty()) return;
+  for (const MovingTimer& timer : moved.timers) cancel(cell, timer.reference);
+  // Before the rest of the mailbox, which the next activation gets too.
+  Envelope* const message = Message::of(std::move(moved)).release();
+  if (const auto& admission = extension_of(cell).admission) --admission->room;
+  prepend_local(cell, message, message, 1);
+}
 
 void OwnTimers::set(Cell& cell, OwnTimer timer) {
   cancel(cell, timer.reference);
@@ -64,6 +150,7 @@ void OwnTimers::cancel(Cell& cell, std::string_view reference) {
 }
 
 void OwnTimers::cancel_all(Cell& cell) {
+  if (cell.has(kGrain) && cell.has(kDisplaced) && cell.has(kStopping)) send_after_grain(cell);
   // A grain expects to lose its timers when it stops itself or fails, but not otherwise.
   const bool is_unexpected = cell.has(kGrain) && cell.has(kPassivating);
   while (!by_reference_.empty()) {
@@ -147,7 +234,7 @@ void ReceiveContext::set_timer(std::string_view reference, Message message,
   timer.message = std::move(message);
   timer.due = time_after(cell.system->clock.now(), std::max(time, Duration::zero()));
   if (is_repeated) timer.interval = time;
-  internal::timers_of(cell).set(cell, std::move(timer));
+  internal::own_timers_of(cell).set(cell, std::move(timer));
 }
 
 Status ReceiveContext::set_cron(std::string_view reference, Message message,
@@ -161,14 +248,16 @@ Status ReceiveContext::set_cron(std::string_view reference, Message message,
             internal::CronSchedule::start(std::move(parsed), zone, cell.system->clock));
   timer.reference = reference;
   timer.message = std::move(message);
-  internal::timers_of(cell).set(cell, std::move(timer));
+  internal::own_timers_of(cell).set(cell, std::move(timer));
   return {};
 }
 
 void ReceiveContext::cancel_schedule(std::string_view reference) {
   internal::Cell& cell = *internal::PidAccess::cell(self_);
   // Even without a timer this is no read: a duplicate of the message could cancel a later one.
-  internal::timers_of(cell).cancel(cell, reference);
+  internal::OwnTimers& timers = internal::own_timers_of(cell);
+  if (!timers.contains(reference)) timers.note_cancelled(cell, reference);
+  timers.cancel(cell, reference);
 }
 
 }  // namespace goakt

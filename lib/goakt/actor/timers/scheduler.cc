@@ -1,13 +1,18 @@
 #include "goakt/actor/timers/scheduler.h"
 
 #include "goakt/actor/internal/delivery.h"
+#include "goakt/actor/internal/dispatch/turn.h"
+#include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/output.h"
+#include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/pid.h"
+#include "goakt/actor/ports/belongings.h"
 #include "goakt/actor/ports/remote_cell.h"
 #include "goakt/actor/system.h"
 #include "goakt/actor/timers/scheduled_send.h"
+#include "goakt/base/checked_time.h"
 #include "goakt/base/uuid.h"
 
 #include <algorithm>
@@ -37,6 +42,16 @@ Status check_target(const System& system, const Ref& target) {
   return {};
 }
 
+// Returns the actor with which a new schedule moves, or an empty handle.
+Pid owner_of_schedule(const System& system, const Ref& target) {
+  const Cell* creator = starting_actor();
+  if (creator == nullptr) creator = this_thread.running;
+  if (creator != nullptr && creator->system == &system &&
+      !creator->has(kSystemActor | kInternal | kGrain))
+    return pid_of(const_cast<Cell&>(*creator));
+  return target.handle() != nullptr && target.handle()->is_local() ? *target.handle() : Pid();
+}
+
 }  // namespace
 
 void Scheduler::on_start() {
@@ -53,6 +68,7 @@ void Scheduler::on_stopping() {
   }
   by_reference_.clear();
   by_target_.clear();
+  by_owner_.clear();
   count_.store(0, std::memory_order_relaxed);
 }
 
@@ -100,6 +116,7 @@ Result<std::string> Scheduler::add(JobPtr job, ScheduleOptions options) {
     if (auto copy = job->message.copy(); !copy) return unexpected(std::move(copy).error());
   emit(Immediate());
   job->sender = options.sender;
+  if (!job->owner && !job->is_shared) job->owner = owner_of_schedule(system_, job->target);
   if (actor != nullptr) job->pinned_target = remote_actor(*actor);
   job->pinned_sender = remote_actor(job->sender);
   job->reference = options.reference ? *std::move(options.reference) : Uuid::random().to_string();
@@ -111,6 +128,7 @@ Result<std::string> Scheduler::add(JobPtr job, ScheduleOptions options) {
                             .with_hint("there is a schedule with the reference \"" +
                                        job->reference + "\": cancel it first"));
     if (actor != nullptr) by_target_[*actor].insert(job);
+    if (job->owner) by_owner_[job->owner].emplace(job->reference, job);
     count_.store(by_reference_.size(), std::memory_order_seq_cst);
     // The schedule can be found now. Either a target that is stopping removes it, or this check
     // does.
@@ -128,6 +146,7 @@ Result<std::string> Scheduler::add(JobPtr job, ScheduleOptions options) {
 }
 
 void Scheduler::arm(const JobPtr& job) {
+  if (job->paused || job->is_held) return;
   const std::uint64_t epoch = ++job->epoch;
   const TimePoint due = job->times ? job->times->next_check(clock_) : job->due;
   job->timer = timers_.at(due, [this, job, epoch] { fire(job, epoch); });
@@ -147,7 +166,94 @@ void Scheduler::erase(const JobPtr& job) {
     it->second.erase(job);
     if (it->second.empty()) by_target_.erase(it);
   }
+  if (const auto it = by_owner_.find(job->owner); it != by_owner_.end()) {
+    it->second.erase(job->reference);
+    if (it->second.empty()) by_owner_.erase(it);
+  }
   count_.store(by_reference_.size(), std::memory_order_relaxed);
+}
+
+// -- Moves
+
+std::vector<Scheduler::JobPtr> Scheduler::owned_by(const Pid& owner) const {
+  std::vector<JobPtr> jobs;
+  if (const auto found = by_owner_.find(owner); found != by_owner_.end())
+    for (const auto& [reference, job] : found->second) jobs.push_back(job);
+  return jobs;
+}
+
+std::vector<MovingTimer> Scheduler::hold_owned(Cell& owner) {
+  std::vector<MovingTimer> packed;
+  MutexLock lock(mutex_);
+  for (const JobPtr& job : owned_by(pid_of(owner))) {
+    MovingTimer moving{job->reference};
+    if (const Pid* const actor = job->target.handle())
+      moving.receiver = pack_handle(owner, *actor);
+    else
+      moving.receiver_name = job->target.to_string();
+    const std::string& receiver = moving.receiver.empty() ? moving.receiver_name : moving.receiver;
+    const std::string path = tree_path_of(owner);
+    const bool is_for_tree =
+        receiver.substr(0, receiver.find('/')) == path.substr(0, path.find('/'));
+    // It can go on here.
+    if (!pack_message(system_, job->message, moving) && !is_for_tree) continue;
+    if (job->sender) moving.sender = pack_handle(owner, job->sender);
+    moving.is_paused = job->paused;
+    moving.interval = job->interval;
+    if (job->times)
+      job->times->pack(moving);
+    else
+      moving.remaining = job->paused ? job->left : job->due - clock_.now();
+    job->is_held = true;
+    disarm(*job);
+    packed.push_back(std::move(moving));
+  }
+  return packed;
+}
+
+void Scheduler::release_owned(const Pid& owner) {
+  MutexLock lock(mutex_);
+  for (const JobPtr& job : owned_by(owner))
+    if (std::exchange(job->is_held, false)) arm(job);
+}
+
+void Scheduler::erase_owned(const Pid& owner) {
+  MutexLock lock(mutex_);
+  for (const JobPtr& job : owned_by(owner))
+    if (job->is_held || job->is_adopted || job->target == Ref(owner)) erase(job);
+}
+
+Status Scheduler::adopt(Cell& owner, const MovingTimer& moved, TimePoint arrived_at) {
+  const auto job = std::make_shared<Job>();
+  job->owner = pid_of(owner);
+  job->target = moved.receiver.empty() ? Ref::parse(moved.receiver_name)
+                                       : Ref(unpack_handle(system_, moved.receiver));
+  // A schedule ends with the actor of its handle.
+  if (!job->target) return {};
+  job->kind = !moved.cron.empty()           ? Kind::cron
+              : moved.interval.count() != 0 ? Kind::interval
+                                            : Kind::once;
+  {
+    MutexLock lock(mutex_);
+    // A reference that the application has not chosen differs each time.
+    for (const JobPtr& other : owned_by(job->owner))
+      if (other->reference == moved.reference ||
+          (!other->is_adopted && other->kind == job->kind && other->target == job->target &&
+           other->message.type().name == moved.type))
+        return {};
+  }
+  GOAKT_TRY(job->message, unpack_message(system_, moved));
+  if (job->kind == Kind::cron) {
+    GOAKT_TRY(job->times, CronSchedule::unpack(moved, clock_));
+  }
+  job->is_adopted = true;
+  job->interval = moved.interval;
+  job->paused = moved.is_paused;
+  job->left = std::max(moved.remaining, Duration::zero());
+  job->due = time_after(arrived_at, job->left);
+  const Pid sender = moved.sender.empty() ? Pid() : unpack_handle(system_, moved.sender);
+  GOAKT_CHECK(add(job, {.sender = sender, .reference = moved.reference}));
+  return {};
 }
 
 bool Scheduler::advance(Job& job) {

@@ -3,6 +3,7 @@
 #include "goakt/actor/internal/dispatch/timers.h"
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/message/envelope.h"
+#include "goakt/actor/message/moving_tree.h"
 #include "goakt/actor/ports/directory.h"
 #include "goakt/actor/ref.h"
 #include "goakt/actor/scheduler.h"
@@ -64,6 +65,15 @@ class Scheduler final : public ScheduleHooks {
   Result<ScheduleInfo> info(std::string_view reference) const;
   std::vector<ScheduleInfo> list() const;
 
+  // A schedule belongs to the actor that has created it, or else to the one whose handle it sends
+  // to, and moves with that actor. This returns them for another node, and keeps them from sending
+  // until one of the next two functions is called. Those with a Cell are for the actor's turn.
+  std::vector<MovingTimer> hold_owned(Cell& owner);
+  void release_owned(const Pid& owner);
+  void erase_owned(const Pid& owner);
+  // Adds a schedule that has moved, unless the actor has created it again.
+  Status adopt(Cell& owner, const MovingTimer& moved, TimePoint arrived_at);
+
  private:
   using Kind = ScheduleInfo::Kind;
 
@@ -71,6 +81,7 @@ class Scheduler final : public ScheduleHooks {
     std::string reference;
     Ref target;
     Pid sender;
+    Pid owner;
     // Keep remote handles from being evicted between two runs.
     std::shared_ptr<const RemoteActor> pinned_target;
     std::shared_ptr<const RemoteActor> pinned_sender;
@@ -84,6 +95,8 @@ class Scheduler final : public ScheduleHooks {
     TimePoint due{};  // once, interval
     Duration left{};  // remaining delay of a paused one-time schedule
     bool paused = false;
+    bool is_held = false;  // while its owner moves
+    bool is_adopted = false;
     bool ended = false;
     Timers::Id timer = 0;
     // Number of the current timer. A timer that was cancelled too late has another number.
@@ -95,6 +108,7 @@ class Scheduler final : public ScheduleHooks {
   Result<std::string> add(JobPtr job, ScheduleOptions options);
   ScheduleInfo describe(const Job& job) const GOAKT_REQUIRES(mutex_);
   Result<JobPtr> find(std::string_view reference) const GOAKT_REQUIRES(mutex_);
+  std::vector<JobPtr> owned_by(const Pid& owner) const GOAKT_REQUIRES(mutex_);
   void arm(const JobPtr& job) GOAKT_REQUIRES(mutex_);
   void disarm(Job& job) GOAKT_REQUIRES(mutex_);
   void erase(const JobPtr& job) GOAKT_REQUIRES(mutex_);
@@ -112,6 +126,7 @@ class Scheduler final : public ScheduleHooks {
   bool running_ GOAKT_GUARDED_BY(mutex_) = false;
   std::map<std::string, JobPtr, std::less<>> by_reference_ GOAKT_GUARDED_BY(mutex_);
   std::unordered_map<Pid, std::unordered_set<JobPtr>> by_target_ GOAKT_GUARDED_BY(mutex_);
+  std::unordered_map<Pid, std::map<std::string_view, JobPtr>> by_owner_ GOAKT_GUARDED_BY(mutex_);
 };
 
 Scheduler& scheduler_of(const System& system);

@@ -91,6 +91,12 @@ void Topics::unsubscribe(Cell& cell, std::string_view topic) {
   remove(pid_of(cell), topic);
 }
 
+std::vector<std::string> Topics::subscribed_by(const Cell& cell) {
+  const CellExtension* const x = extension_or_null(cell);
+  if (x == nullptr || !x->subscriptions) return {};
+  return static_cast<const Subscriptions&>(*x->subscriptions).names;
+}
+
 void Topics::remove(const Pid& subscriber, std::string_view topic) {
   const auto found = subscribers_.find(topic);
   found->second.erase(subscriber);

@@ -36,6 +36,7 @@ class Topics final : public Feature {
   // For the thread that runs the actor's turn or spawns it.
   void subscribe(Cell& cell, std::string_view topic);
   void unsubscribe(Cell& cell, std::string_view topic);
+  static std::vector<std::string> subscribed_by(const Cell& cell);
 
   // Sends a message to the subscribers on this and all other nodes. Errors: those of
   // ActorSystem::publish.

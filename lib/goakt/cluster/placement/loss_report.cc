@@ -18,10 +18,11 @@ struct LossWords {
 };
 
 const LossWords& words_of(LossReport::Kind kind) {
-  static constexpr std::array<LossWords, 7> kWords = {{
+  static constexpr std::array<LossWords, 8> kWords = {{
       {"state", "the state of ", "actor", "actors"},
       {"child", "", "child", "children"},
-      {"messages", "the waiting messages of ", "child", "children"},
+      {"messages", "waiting messages of ", "actor", "actors"},
+      {"timer", "", "timer", "timers"},
       {"grains", "the state of ", "grain that is not durable", "grains that are not durable"},
       {"stopped", "", "actor that stops with the node", "actors that stop with the node"},
       {"unknown", "the state and the children of ", "actor", "actors"},
@@ -49,7 +50,8 @@ void LossReport::add(const Item& item) {
 }
 
 void LossReport::add(const Loss& loss) {
-  constexpr std::array kKinds = {Kind::state, Kind::child, Kind::messages};
+  constexpr std::array kKinds = {Kind::state, Kind::child, Kind::messages, Kind::timer,
+                                 Kind::unknown};
   // A loss that stands for several actors has only the name of their top-level actor.
   add(Item{kKinds[static_cast<std::size_t>(loss.kind)], loss.count == 1 ? loss.what : "",
            loss.reason, loss.count});

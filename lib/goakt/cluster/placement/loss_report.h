@@ -23,6 +23,7 @@ class GOAKT_INTERNAL_API LossReport {
     state,
     child,
     messages,
+    timer,
     // The state of grains that are not durable.
     grains,
     // Actors that do not move, and stop with their node.

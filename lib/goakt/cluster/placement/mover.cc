@@ -34,24 +34,23 @@ bool is_refused_by_target(const Error& error) {
 struct Mover::Stopped {
   MovableActor::Snapshot snapshot;
   PackedTree tree;
-  // What the tree has lost even if it continues here.
-  std::vector<Loss> certain_losses;
-  bool has_sent_descendants = false;
+  // Those of PackedTree::descendants, which are moved into the request.
+  MovableActor::Paths paths;
+  // The target can lose something that this node does not know of.
+  bool has_more_than_snapshot = false;
 
   // Returns the losses of a move whose response, with those on the target, has not arrived.
   std::vector<Loss> losses_without_response(const std::string& name) const {
     std::vector<Loss> losses = tree.losses;
-    if (has_sent_descendants)
-      losses.push_back({name, Loss::Kind::child,
-                        "any of its descendants may be missing, because the report of the target "
-                        "has not arrived"});
+    if (has_more_than_snapshot)
+      losses.push_back({name, Loss::Kind::unknown, "the report of the target has not arrived"});
     return losses;
   }
 
   // Lets it continue here, and returns the result of its move.
-  MoveResult resume(MovableActor& actor, Error why) const {
+  static MoveResult resume(MovableActor& actor, Error why) {
     actor.resume();
-    return {unexpected(std::move(why)), certain_losses};
+    return unexpected(std::move(why));
   }
 };
 
@@ -77,7 +76,7 @@ struct Mover::Batch {
     std::vector<Waiting> taken;
     for (std::size_t bytes = 0; !waiting.empty(); waiting.pop_front()) {
       const wire::TakeOver::Actor& actor = waiting.front().actor;
-      bytes += actor.record.size() + actor.store.size();
+      bytes += actor.record.size() + actor.store.size() + actor.belongings.bytes();
       if (actor.snapshot) bytes += actor.snapshot->size();
       for (const Descendant& descendant : actor.descendants) bytes += descendant.bytes();
       if (bytes > max_bytes && !taken.empty()) break;
@@ -243,13 +242,13 @@ coro::Task<MoveResult> Mover::move_actor(BatchPtr batch, std::string name) {
   if (batch->foreign) co_return co_await emigrate(batch, name, *actor, *stopped);
   const bool has_snapshot = stopped->snapshot.has_value();
   if (!batch->target->abilities.moves_actors && actor->carries_messages())
-    co_return stopped->resume(
+    co_return Stopped::resume(
         *actor,
         Error(ErrorCode::request_timeout,
               "the producer has unconfirmed messages, which a GoAkt (Go) node cannot take"));
 
   auto moving = registry().run(&Claims::begin_move, name);
-  if (!moving) co_return stopped->resume(*actor, std::move(moving).error());
+  if (!moving) co_return Stopped::resume(*actor, std::move(moving).error());
 
   Address address = moving->record.address.on_node(batch->node().text()).value_or(Address());
   ++batch->transferring;
@@ -258,25 +257,34 @@ coro::Task<MoveResult> Mover::move_actor(BatchPtr batch, std::string name) {
   if (!started) {
     GOAKT_CO_TRY(const std::optional<Address> elsewhere, co_await settle(*moving));
     strand_->start(announce({name}));
-    if (!elsewhere) co_return stopped->resume(*actor, std::move(started).error());
+    if (!elsewhere) co_return Stopped::resume(*actor, std::move(started).error());
     address = *elsewhere;
   }
 
   const bool is_on_target = NodeAddress::of(address) == batch->node();
   std::vector<Loss> losses = started ? *std::move(started) : stopped->losses_without_response(name);
-  if (!is_on_target)
-    losses.insert(losses.begin(),
-                  Loss{name, Loss::Kind::state, "another node has started it, without its tree"});
+  if (!is_on_target) {
+    losses = {{name, Loss::Kind::state, "another node has started it, without its tree"}};
+    for (const std::string& path : std::exchange(stopped->paths, {}))
+      losses.push_back({path, Loss::Kind::child, "another node has started its top-level actor"});
+  }
   std::string text =
       "to " + (is_on_target ? batch->target->name : std::string(address.host_port()));
   if (has_snapshot && !(is_on_target && batch->target->abilities.moves_actors))
     text += ", without its snapshot";
   node_.on_moved(name, std::move(text));
   registry().run(&Claims::end_move, name);
-  auto forwarded =
-      strand_->call<void>(std::bind_front(&MovableActor::forward, actor.get(), address));
-  GOAKT_CO_CHECK(co_await forwarded);
-  co_return MoveResult(Status(), std::move(losses));
+  auto forwarding = forward(*actor, address, std::move(stopped->paths), std::move(losses));
+  co_return co_await forwarding;
+}
+
+coro::Task<MoveResult> Mover::forward(MovableActor& actor, Address address,
+                                      MovableActor::Paths descendants, std::vector<Loss> losses) {
+  auto forwarded = strand_->call<std::vector<Loss>>(
+      std::bind_front(&MovableActor::forward, &actor, std::move(address), std::move(descendants)));
+  GOAKT_CO_TRY(const std::vector<Loss> left_behind, co_await forwarded);
+  losses.insert(losses.end(), left_behind.begin(), left_behind.end());
+  co_return MoveResult(Status(), shorten(std::move(losses)));
 }
 
 Result<std::unique_ptr<MovableActor>> Mover::find_movable(const Batch& batch,
@@ -301,24 +309,38 @@ coro::Task<Result<Mover::Stopped>> Mover::stop(Batch& batch, const std::string& 
                                                MovableActor& actor) {
   // The review runs on another thread, and after a timeout it may outlive the batch.
   const auto stopped = std::make_shared<Stopped>();
+  const bool is_last_resort = batch.options.may_lose_children.contains(name);
   const MovableActor::Review review =
-      [stopped, target = batch.target, max_bytes = peers_.max_batch_bytes(),
+      [stopped, target = batch.target, max_bytes = peers_.max_batch_bytes(), is_last_resort,
        requires_lossless = batch.options.requires_lossless,
-       may_lose_children =
-           batch.options.may_lose_children.contains(name)](const MovingTree& tree) -> Status {
-    GOAKT_TRY(stopped->tree, pack_tree(tree, *target, max_bytes, may_lose_children));
-    stopped->tree.losses = shorten(std::move(stopped->tree.losses));
-    stopped->certain_losses = shorten(tree.losses);
-    if (!requires_lossless || stopped->tree.losses.empty()) return {};
-    return fail(ErrorCode::invalid_argument,
-                "the move would lose " + describe_losses(stopped->tree.losses));
+       accepts_losses = batch.options.accepts_losses](const MovingTree& tree) -> Status {
+    GOAKT_TRY(stopped->tree, pack_tree(tree, *target, max_bytes, is_last_resort));
+    std::vector<Loss>& losses = stopped->tree.losses;
+    std::vector<Loss> refused = losses;
+    std::erase_if(refused, [&](const Loss& loss) {
+      return !requires_lossless && (accepts_losses || is_last_resort || !loss.concerns_state());
+    });
+    if (!refused.empty())
+      return fail(ErrorCode::invalid_argument, "the move would lose " + describe_losses(refused));
+    // More may arrive, so they are counted when they are forwarded.
+    std::erase_if(losses, [](const Loss& loss) { return loss.kind == Loss::Kind::messages; });
+    for (const Descendant& descendant : stopped->tree.descendants)
+      stopped->paths.insert(descendant.path);
+    const Belongings& belongings = stopped->tree.belongings;
+    stopped->has_more_than_snapshot =
+        !requires_lossless &&
+        (is_last_resort || !belongings.timers.empty() || !belongings.schedules.empty() ||
+         std::ranges::any_of(stopped->tree.descendants, [](const Descendant& one) {
+           return !one.belongings.timers.empty() || !one.belongings.schedules.empty();
+         }));
+    return {};
   };
   // No actor is stopped for a move that is known to fail.
   GOAKT_ASSERT(batch.kinds_queried.has_value() && !batch.obstacles.contains(name));
   batch.stopping.push_back(&actor);
   batch.assert_counts();
   auto stopping = strand_->call<MovableActor::Snapshot>(
-      std::bind_front(&MovableActor::stop, &actor, batch.options.grace, review));
+      std::bind_front(&MovableActor::stop, &actor, batch.options.grace, is_last_resort, review));
   auto snapshot = co_await stopping;
   const std::size_t erased = std::erase(batch.stopping, &actor);
   GOAKT_ASSERT(erased == 1);
@@ -332,8 +354,6 @@ coro::Task<Result<std::vector<Loss>>> Mover::transfer(BatchPtr batch, const Movi
                                                       Stopped& stopped) {
   const std::string name(moving.record.address.name());
   GOAKT_ASSERT(batch->transferring != 0);
-  // The snapshot and the descendants are moved into the request, so there is only one attempt.
-  GOAKT_ASSERT(!stopped.has_sent_descendants);
   std::vector<Loss> losses = stopped.tree.losses;
   if (!batch->target->abilities.moves_actors) {
     auto start = start_on_go_node(
@@ -343,16 +363,16 @@ coro::Task<Result<std::vector<Loss>>> Mover::transfer(BatchPtr batch, const Movi
     GOAKT_CO_CHECK(co_await start);
     co_return std::move(losses);
   }
-  stopped.has_sent_descendants = !stopped.tree.descendants.empty();
   batch->source = moving.record.owner.node;
   batch->waiting.push_back(
       {{name, moving.encoded, moving.store, moving.version, std::move(stopped.snapshot),
-        std::move(stopped.tree.descendants), batch->options.may_lose_children.contains(name)}});
+        std::move(stopped.tree.descendants), std::move(stopped.tree.belongings),
+        batch->options.may_lose_children.contains(name), batch->options.requires_lossless}});
   auto started = batch->waiting.back().started.add();
   if (!batch->is_sending) strand_->start(send_waiting(batch));
   GOAKT_CO_TRY(const std::vector<Loss> on_target, co_await started);
   losses.insert(losses.end(), on_target.begin(), on_target.end());
-  co_return shorten(std::move(losses));
+  co_return std::move(losses);
 }
 
 coro::Task<Result<std::optional<Address>>> Mover::settle(const MovingName& moving) {
@@ -397,7 +417,7 @@ coro::Task<MoveResult> Mover::emigrate(BatchPtr batch, std::string name, Movable
                                        Stopped& stopped) {
   GOAKT_ASSERT(batch->foreign.has_value());
   auto moving = registry().run(&Claims::find_movable, name);
-  if (!moving) co_return stopped.resume(actor, std::move(moving).error());
+  if (!moving) co_return Stopped::resume(actor, std::move(moving).error());
 
   const Address address = batch->foreign->address_of(name);
   ++batch->transferring;
@@ -412,15 +432,14 @@ coro::Task<MoveResult> Mover::emigrate(BatchPtr batch, std::string name, Movable
                      "the target has stopped responding; the actor continues here, and a copy of "
                      "it may run there");
   }
-  if (!started) co_return stopped.resume(actor, std::move(started).error());
+  if (!started) co_return Stopped::resume(actor, std::move(started).error());
 
   node_.on_moved(name, "to " + batch->target->name);
-  auto forwarded = strand_->call<void>(std::bind_front(&MovableActor::forward, &actor, address));
-  Status has_left = co_await forwarded;
+  auto forwarding = forward(actor, address, std::move(stopped.paths), *std::move(started));
+  MoveResult result = co_await forwarding;
   // The messages wait until the record is gone. After an error, the registry tries again.
   static_cast<void>(co_await registry().call(&Claims::release, name, Claims::Reason::stopped));
-  GOAKT_CO_CHECK(std::move(has_left));
-  co_return MoveResult(Status(), *std::move(started));
+  co_return std::move(result);
 }
 
 coro::Task<Result<bool>> Mover::has_arrived(Address actor) {

@@ -33,11 +33,11 @@ struct MoveOptions {
   bool overrides_cordon = false;
   // Without it, a tree that would lose state or a child stays.
   bool accepts_losses = false;
-  // An actor whose tree would have a Loss stays, and nothing of the tree is stopped. What the
-  // target loses when it starts the descendants is known too late for that, and is only reported.
+  // An actor stays if its tree would have any Loss, as far as that is known when the target has
+  // started it.
   bool requires_lossless = false;
-  // The actors that move even without the children whose kinds the target lacks, or whose addresses
-  // are taken there.
+  // The last resort for these actors. They move even if a snapshot cannot be saved, sent or
+  // restored, or if a child cannot start.
   std::set<std::string> may_lose_children = {};
 };
 
@@ -59,13 +59,17 @@ class MovableActor {
   virtual bool carries_messages() const { return false; }
 
   // After a snapshot, resume() or forward() must follow. After an error, the actor stays.
-  virtual void stop(Duration grace, Review review, Callback<Snapshot> done) = 0;
+  virtual void stop(Duration grace, bool is_last_resort, Review review,
+                    Callback<Snapshot> done) = 0;
   // Lets stop() fail, unless it has ended.
   virtual void cancel_stop() = 0;
   // The actor continues on this node.
   virtual void resume() = 0;
-  // The actor runs at that address now, where its messages must go.
-  virtual void forward(const Address& address, Callback<void> done) = 0;
+  // The actor runs at that address now, with the descendants that have these paths. Their messages
+  // must go there. `done` gets what could not follow.
+  using Paths = std::set<std::string, std::less<>>;
+  virtual void forward(const Address& address, Paths descendants,
+                       Callback<std::vector<Loss>> done) = 0;
 };
 
 // Moves running actors from this node to other members without losing a message
@@ -102,7 +106,7 @@ class Mover {
   // their names. A name that the other cluster has is refused with actor_already_exists.
   //
   // After an error the actor runs here, unless the message says otherwise. Errors: actor_not_found,
-  // invalid_argument (it is not relocatable, or see requires_lossless), type_not_registered (also
+  // invalid_argument (it is not relocatable, or would lose too much), type_not_registered (also
   // for a child), relocation_in_progress (it is moving already), request_timeout, request_canceled,
   // suspended, and those of the store and the target.
   void move(std::vector<std::string> names, Member target, MoveOptions options,
@@ -123,13 +127,15 @@ class Mover {
   coro::Task<> record_outcome(BatchPtr batch, std::string name, std::optional<MoveResult>& outcome);
 
   coro::Task<MoveResult> move_actor(BatchPtr batch, std::string name);
-  // Checks whatever can be known before the actor stops, because one without a snapshot loses its
-  // state then.
+  // Checks whatever can be known before the actor is disturbed.
   Result<std::unique_ptr<MovableActor>> find_movable(const Batch& batch, const std::string& name);
   coro::Task<Result<Stopped>> stop(Batch& batch, const std::string& name, MovableActor& actor);
   // Lets the target start the actor, and returns the losses of the tree.
   coro::Task<Result<std::vector<Loss>>> transfer(BatchPtr batch, const MovingName& moving,
                                                  Stopped& stopped);
+  // Forwards the messages of an actor that has moved, and returns the result of its move.
+  coro::Task<MoveResult> forward(MovableActor& actor, Address address,
+                                 MovableActor::Paths descendants, std::vector<Loss> losses);
   // Sends the actors that wait for the target, one request at a time, until there are no more.
   coro::Task<> send_waiting(BatchPtr batch);
   // After a refusal or a timeout, the request may still arrive at the target, so only the store can

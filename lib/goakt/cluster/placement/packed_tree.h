@@ -16,11 +16,13 @@ namespace goakt::cluster {
 struct PackedTree {
   std::vector<Descendant> descendants = {};
   std::vector<Loss> losses = {};
+  // Of the top-level actor.
+  Belongings belongings = {};
 };
 
-// Selects the descendants that `target` can take in a request of `max_bytes`. If their snapshots
-// exceed that, the largest ones are lost. Error: type_not_registered if the runtime could not start
-// a child there. With `may_lose_children`, that child and its descendants are lost instead.
+// Selects the descendants that `target` can take in a request of `max_bytes`. Errors:
+// type_not_registered if the runtime could not start a child there; invalid_argument if the tree is
+// too large. With `may_lose_children`, such children and the largest snapshots are lost instead.
 GOAKT_INTERNAL_API Result<PackedTree> pack_tree(const MovingTree& tree, const Host& target,
                                                 std::size_t max_bytes,
                                                 bool may_lose_children = false);

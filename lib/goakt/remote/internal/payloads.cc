@@ -3,6 +3,7 @@
 #include "goakt/actor/grain.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/address.h"
+#include "goakt/remote/wire/belongings.h"
 #include "goakt/remote/wire/sentinel.h"
 
 #include <chrono>
@@ -23,6 +24,20 @@ constexpr std::string_view kActivatePayload("\0\0\0\x1c\0\0\0\x14goakt::Activate
 constexpr std::string_view kWatchPayload("\0\0\0\x23\0\0\0\x1bgoakt::internal::WatchGrain", 35);
 constexpr std::string_view kWatchReplyName = "goakt::internal::WatchGrainReply";
 constexpr std::string_view kFlushName = "goakt::internal::FlushGrain";
+constexpr std::string_view kMovedTimersName = "goakt::internal::MovedTimers";
+
+Result<wire::OutgoingPayload> encode_moved_timers(const goakt::internal::MovedTimers& moved) {
+  internalpb::MovingBelongings encoded;
+  wire::write_belongings({.timers = moved.timers}, encoded);
+  return wire::OutgoingPayload::named(kMovedTimersName, encoded.SerializeAsString());
+}
+
+Result<Message> decode_moved_timers(std::string_view body) {
+  internalpb::MovingBelongings encoded;
+  if (!encoded.ParseFromArray(body.data(), static_cast<int>(body.size())))
+    return fail(ErrorCode::invalid_message, "the timers of a grain are invalid");
+  return Message::of(goakt::internal::MovedTimers{wire::read_belongings(encoded).timers});
+}
 
 Result<Message> runtime_message(wire::Sentinel sentinel) {
   if (std::holds_alternative<wire::PoisonPill>(sentinel)) return Message::make<PoisonPill>();
@@ -49,6 +64,8 @@ Result<wire::OutgoingPayload> encode(const wire::Serializers& serializers, const
     return wire::OutgoingPayload::named_view(kWatchReplyName, reply->activation);
   if (const auto* flush = message.as<goakt::internal::FlushGrain>())
     return wire::OutgoingPayload::named_view(kFlushName, flush->node);
+  if (const auto* moved = message.as<goakt::internal::MovedTimers>())
+    return encode_moved_timers(*moved);
   if (message.is<PoisonPill>()) return wire::encode(wire::PoisonPill());
   if (const auto* ended = message.as<Terminated>()) {
     GOAKT_TRY(Address actor, Address::parse(ended->path));
@@ -68,6 +85,7 @@ Result<Message> decode(const wire::Serializers& serializers, std::string_view pa
   if (const auto named = wire::read_named(payload)) {
     if (named->type_name == kWakeUpName)
       return Message::make<goakt::internal::WakeUp>(std::string(named->body));
+    if (named->type_name == kMovedTimersName) return decode_moved_timers(named->body);
     if (named->type_name == kWatchReplyName)
       return Message::make<goakt::internal::WatchGrainReply>(std::string(named->body));
     if (named->type_name == kFlushName)

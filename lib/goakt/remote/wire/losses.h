@@ -18,7 +18,7 @@ inline void write_loss(const Loss& loss, internalpb::MoveLoss& to) {
 
 // A kind of a later release counts as a loss of state.
 inline Loss read_loss(const internalpb::MoveLoss& from) {
-  const bool is_known = from.kind() <= static_cast<std::uint32_t>(Loss::Kind::messages);
+  const bool is_known = from.kind() <= static_cast<std::uint32_t>(Loss::Kind::unknown);
   return {from.what(), is_known ? static_cast<Loss::Kind>(from.kind()) : Loss::Kind::state,
           from.reason(), std::max<std::uint64_t>(from.count(), 1)};
 }

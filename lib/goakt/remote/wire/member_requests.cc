@@ -4,6 +4,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/metrics/plausible_work.h"
 #include "goakt/base/names.h"
+#include "goakt/remote/wire/belongings.h"
 #include "goakt/remote/wire/losses.h"
 
 #include <algorithm>
@@ -185,7 +186,9 @@ Encoded<TakeOver::Response> TakeOver::encode(const HostPort&) const {
     moving.set_store(actor.store);
     moving.set_version(actor.version);
     moving.set_is_foreign(is_foreign);
-    moving.set_may_lose_children(actor.may_lose_children);
+    moving.set_is_last_resort(actor.is_last_resort);
+    moving.set_requires_lossless(actor.requires_lossless);
+    write_belongings(actor.belongings, *moving.mutable_belongings());
     if (actor.snapshot) moving.set_snapshot(*actor.snapshot);
     for (const Descendant& descendant : actor.descendants) {
       internalpb::MovingDescendant& added = *moving.add_descendants();
@@ -193,6 +196,7 @@ Encoded<TakeOver::Response> TakeOver::encode(const HostPort&) const {
       added.set_kind(descendant.kind);
       if (descendant.options) added.set_options(*descendant.options);
       if (descendant.snapshot) added.set_snapshot(*descendant.snapshot);
+      write_belongings(descendant.belongings, *added.mutable_belongings());
     }
   }
   auto exchange = expect<Response, internalpb::RelocateBatchResponse>(

@@ -161,8 +161,10 @@ struct GOAKT_INTERNAL_API TakeOver {
     std::uint64_t version = 0;
     std::optional<std::string> snapshot = {};
     std::vector<Descendant> descendants = {};
-    // Without this, the receiver refuses the actor if the address of a descendant is taken there.
-    bool may_lose_children = false;
+    Belongings belongings = {};
+    // As in Arrival.
+    bool is_last_resort = false;
+    bool requires_lossless = false;
   };
 
   using Response = std::vector<Result<std::vector<Loss>>>;

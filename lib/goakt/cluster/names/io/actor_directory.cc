@@ -289,7 +289,8 @@ void ActorDirectory::release(std::string_view name) {
   const auto names = this->names();
   if (!names) return;
   const NameResolver& resolver = names->resolver();
-  if (resolver.runtime().actors().find_starting(name))
+  if (resolver.runtime().actors().find_starting(name) ||
+      is_on_trial(resolver.runtime().system(), name))
     resolver.registry().serve(nullptr, &Claims::release, std::string(name),
                               Claims::Reason::start_failed);
   else if (auto offered = names->take_offer(name))

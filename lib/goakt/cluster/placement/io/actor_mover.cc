@@ -21,9 +21,7 @@ namespace {
 class LocalActor final : public MovableActor {
  public:
   LocalActor(Pid actor, const PlacementDependencies& cluster)
-      : actor_(actor),
-        directory_(*cluster.directory),
-        make_child_(remote::child_maker(*actor.system(), cluster.make_actor)) {}
+      : actor_(actor), directory_(cluster.directory) {}
 
   std::string kind() const override { return actor_.kind(); }
 
@@ -34,25 +32,26 @@ class LocalActor final : public MovableActor {
     return flow && flow->role != Delivery::Role::consumer && flow->unconfirmed != 0;
   }
 
-  void stop(Duration grace, Review review, Callback<Snapshot> done) override {
+  void stop(Duration grace, bool is_last_resort, Review review, Callback<Snapshot> done) override {
     cancel_ = begin_move(actor_, grace, std::move(done),
-                         {std::move(review), &remote::encode_child_options, make_child_});
+                         {std::move(review), &remote::encode_child_options, is_last_resort});
   }
 
   void cancel_stop() override { cancel_(); }
 
   void resume() override { cancel_move(actor_); }
 
-  void forward(const Address& address, Callback<void> done) override {
-    auto route = directory_.route_after_move(actor_, address);
-    if (!route) return done({});  // this node has stopped
-    finish_move(actor_, address.text(), std::move(route), [done = std::move(done)] { done({}); });
+  void forward(const Address& address, Paths descendants,
+               Callback<std::vector<Loss>> done) override {
+    finish_move(actor_,
+                {address, std::bind_front(&ActorDirectory::route_after_move, directory_),
+                 std::move(descendants)},
+                [done = std::move(done)](std::vector<Loss> losses) { done(std::move(losses)); });
   }
 
  private:
   const Pid actor_;
-  ActorDirectory& directory_;
-  const MakeChild make_child_;
+  const std::shared_ptr<ActorDirectory> directory_;
   std::function<void()> cancel_ = [] {};
 };
 
@@ -78,6 +77,8 @@ ActorMover::ActorMover(ActorSystem& system, Executor bulk, PlacementDependencies
       cluster_(std::move(cluster)),
       bulk_(std::move(bulk)),
       mover_(bulk_, *cluster_.store, *cluster_.client, node_of(system, cluster_)) {
+  set_move_services(system_,
+                    std::make_shared<MoveServices>(remote::move_services(cluster_.client)));
   observe_losses(system_, [this](const std::string& name, const std::vector<Loss>& losses) {
     const std::string lost = describe_losses(losses);
     cluster_.log.warn("an actor has lost a part of its tree after a move",

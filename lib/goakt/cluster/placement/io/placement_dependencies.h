@@ -45,8 +45,6 @@ struct PlacementDependencies {
   std::shared_ptr<const Authority> authority = {};
   // Set if the cluster is one of several datacenters.
   std::shared_ptr<datacenter::GrainRouter> router = {};
-  // For the children of an actor whose move has failed.
-  remote::MakeActor make_actor = {};
   Logger log = {};
   // Gets events for operators, such as "actor.moved", on any thread. The subject is an actor or a
   // node.

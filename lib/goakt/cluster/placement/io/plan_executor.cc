@@ -88,9 +88,6 @@ class PlanExecutor {
     for (const MoveOutcome& outcome : execution.actors)
       if (outcome.kind == MoveOutcome::Kind::moved)
         for (const LossReport::Item& item : outcome.move.unreported) losses_.add(item);
-    for (const auto& [name, lost] : lost_by_failures_)
-      losses_.add(LossReport::Item{LossReport::Kind::unknown, name,
-                                   "a failed move has restarted it without " + lost});
     execution.losses = std::move(losses_);
     co_return std::move(execution);
   }
@@ -232,12 +229,6 @@ class PlanExecutor {
       const auto& [status, losses] = results[i];
       if (status) {
         for (const Loss& loss : losses) losses_.add(loss);
-        // What both attempts have lost is reported once.
-        if (const auto earlier = lost_by_failures_.find(name);
-            earlier != lost_by_failures_.end() && earlier->second == describe_losses(losses))
-          lost_by_failures_.erase(earlier);
-      } else if (!losses.empty()) {
-        lost_by_failures_.try_emplace(name, describe_losses(losses));
       } else if (job_.limits.accepted != AcceptedLosses::all &&
                  status.error().is(ErrorCode::invalid_argument)) {
         // Another attempt would only pause the actor again.
@@ -342,8 +333,6 @@ class PlanExecutor {
   MoveProgress progress_{std::min(job_.limits.concurrency, remote::MoveRequest::kMaxNames),
                          std::bind_front(&PlacementService::name_of, &placement_)};
   std::set<std::string> deactivated_;  // kinds
-  // By actor, what the first of its failed moves with losses has lost.
-  std::map<std::string, std::string> lost_by_failures_;
   std::uint64_t transferred_ = 0;
   TimePoint next_batch_at_ = TimePoint::min();
 };

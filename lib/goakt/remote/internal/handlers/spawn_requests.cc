@@ -10,15 +10,16 @@
 #include "goakt/remote/internal/handlers/spawn_redirect.h"
 #include "goakt/remote/internal/typed_handlers.h"
 #include "goakt/remote/placement_handler.h"
+#include "goakt/remote/wire/belongings.h"
 #include "goakt/remote/wire/losses.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
 #include <internal/peers.pb.h>
 #include <internal/remoting.pb.h>
+#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -195,29 +196,9 @@ std::optional<std::vector<Descendant>> read_descendants(const MovingActor& movin
     Descendant& descendant = descendants.emplace_back(Descendant{one.path(), one.kind()});
     if (one.has_options()) descendant.options = one.options();
     if (one.has_snapshot()) descendant.snapshot = one.snapshot();
+    descendant.belongings = wire::read_belongings(one.belongings());
   }
   return descendants;
-}
-
-// Returns the "parent/name" at the end of the path of a descendant, which is all that its address
-// has.
-std::string_view address_part(std::string_view path) {
-  return path.substr(path.rfind('/', path.rfind('/') - 1) + 1);
-}
-
-// Returns a descendant that could not start, because its address belongs to an actor of this node
-// or is `reserved`.
-const Descendant* find_address_conflict(const HandlerContext& node,
-                                        const std::vector<Descendant>& descendants,
-                                        const std::set<std::string, std::less<>>& reserved) {
-  for (const Descendant& descendant : descendants) {
-    const std::string_view address = address_part(descendant.path);
-    const std::size_t slash = address.find('/');
-    if (reserved.contains(address) ||
-        node.runtime.actors().find(address.substr(0, slash), address.substr(slash + 1)))
-      return &descendant;
-  }
-  return nullptr;
 }
 
 RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
@@ -232,6 +213,7 @@ RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
   };
   std::vector<std::string> names;
   std::vector<PreparedSpawn> prepared;
+  std::map<std::size_t, std::shared_ptr<const Arrival>> expected;  // by the index in `names`
   const auto add = [&](const internalpb::Actor& record, std::shared_ptr<const Arrival> arrival) {
     const auto address = Address::parse(record.address());
     if (!record.relocatable() || !address || !check_user_name(address->name())) return;
@@ -241,6 +223,11 @@ RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
       return refuse(std::move(name), "an actor of that name is still starting");
     auto actor = prepare_relocated(node, name, record);
     if (!actor) return refuse(std::move(name), actor.error().message);
+    if (arrival && !arrival->is_orphan) {
+      if (const Status ready = expect_arrival(node.system, *arrival); !ready)
+        return refuse(std::move(name), ready.error().message());
+      expected.emplace(names.size(), arrival);
+    }
     actor->spec.arrival = std::move(arrival);
     names.push_back(std::move(name));
     prepared.push_back(*std::move(actor));
@@ -249,9 +236,6 @@ RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
   const auto orphan = std::make_shared<const Arrival>(Arrival{.is_orphan = true});
   for (const internalpb::Actor& record : query.actors())
     add(record, record.owner_birthdate() != 0 ? orphan : nullptr);
-  const std::size_t first_moving = names.size();
-  std::vector<std::shared_ptr<std::vector<Loss>>> losses;
-  std::set<std::string, std::less<>> reserved;  // by the earlier trees of this request
   for (const MovingActor& moving : query.moving()) {
     Arrival arrival{.record = moving.record().SerializeAsString(),
                     .store = moving.store(),
@@ -264,20 +248,11 @@ RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
       refuse(std::string(arrival.source.name()), "the descendants of the actor are invalid");
       continue;
     }
-    // Before the name is claimed, so that the whole tree can continue on its source.
-    if (const Descendant* const conflict =
-            moving.may_lose_children() ? nullptr
-                                       : find_address_conflict(node, *descendants, reserved)) {
-      refuse(std::string(arrival.source.name()),
-             conflict->path + " could not start there, because another actor has the address " +
-                 std::string(address_part(conflict->path)));
-      continue;
-    }
-    for (const Descendant& descendant : *descendants)
-      reserved.emplace(address_part(descendant.path));
+    arrival.belongings = wire::read_belongings(moving.belongings());
+    arrival.requires_lossless = moving.requires_lossless();
+    arrival.is_last_resort = moving.is_last_resort();
     arrival.descendants = *std::move(descendants);
     arrival.make_child = child_maker(node.system, node.options.make_actor);
-    arrival.losses = losses.emplace_back(std::make_shared<std::vector<Loss>>());
     add(moving.record(), std::make_shared<Arrival>(std::move(arrival)));
   }
   const auto make = [&](std::size_t number, SpawnOptions& options) {
@@ -287,13 +262,22 @@ RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
   const auto spawned =
       internal::spawn_from_specs(node.system, names, make, internal::Starts::independently);
   for (std::size_t i = 0; i < spawned.size(); ++i) {
-    const bool is_moving = i >= first_moving;
-    if (spawned[i] && is_moving) response.add_moved(names[i]);
-    if (!spawned[i] && (is_moving || !spawned[i].error().is(ErrorCode::actor_already_exists)))
-      refuse(names[i], spawned[i].error().message());
+    const auto arrival = expected.find(i);
+    if (arrival == expected.end()) {
+      if (!spawned[i] && !spawned[i].error().is(ErrorCode::actor_already_exists))
+        refuse(names[i], spawned[i].error().message());
+      continue;
+    }
+    const auto losses =
+        await_arrival(node.system, *arrival->second,
+                      spawned[i] ? Status() : Status(unexpected(spawned[i].error().clone())));
+    if (!losses) {
+      refuse(names[i], losses.error().message());
+      continue;
+    }
+    response.add_moved(names[i]);
+    for (const Loss& loss : *losses) wire::write_loss(loss, *response.add_losses());
   }
-  for (const auto& of_tree : losses)
-    for (const Loss& loss : *of_tree) wire::write_loss(loss, *response.add_losses());
   return response;
 }
 
