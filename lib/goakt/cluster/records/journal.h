@@ -19,6 +19,9 @@ struct Batch {
   std::vector<Row> rows = {};
   // These are all rows of the journal, and not only the changed ones.
   bool is_whole = false;
+  // A member without a database uses the registry, so the others must put all kinds there. That
+  // journal repeats it until a whole batch lacks it.
+  bool wants_all_kinds = false;
 };
 
 // A place where records lie, as one member sees it. It remembers how far that member has read.

@@ -140,7 +140,8 @@ class Records::Core {
     std::uint64_t reads = 0;
     // Of the last call.
     std::optional<Error> error;
-    // The members do not know yet that the database has changed. Only the registry has this.
+    // The members do not know yet that the database has changed, or that this one has none. Only
+    // the registry has this.
     bool owes_notice = false;
   };
 
@@ -213,6 +214,7 @@ class Records::Core {
     if (*batch && &link == &registry_) co_await try_database(database_.reads);
     link.error.reset();
     if (*batch) {
+      if (&link == &registry_ && !database_.journal) link.owes_notice = !(*batch)->wants_all_kinds;
       replica_.absorb(link.place, **batch);
       publish();
     }

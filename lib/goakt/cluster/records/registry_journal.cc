@@ -100,7 +100,9 @@ coro::Task<Result<std::optional<Batch>>> RegistryJournal::read_chain(cluster::St
   for (auto segment = chain.rbegin(); segment != chain.rend(); ++segment)
     if (!decode_rows(segment->batch(), batch.rows)) co_return std::optional<Batch>();
   const StoredSegment last = chain.empty() ? StoredSegment() : chain.front();
-  seen_ = End{std::move(head), last.position(), Growth{last.size(), last.rewritten_size()}};
+  seen_ = End{std::move(head), last.position(), Growth{last.size(), last.rewritten_size()},
+              last.wants_all_kinds()};
+  batch.wants_all_kinds = seen_.wants_all_kinds;
   has_read_ = true;
   co_return std::optional<Batch>(std::move(batch));
 }
@@ -116,6 +118,7 @@ coro::Task<Result<bool>> RegistryJournal::append(Batch batch) {
   }
   End end = batch.is_whole ? End() : seen_;
   end.growth.add(batch);
+  end.wants_all_kinds = end.wants_all_kinds || batch.wants_all_kinds;
   std::vector<cluster::StoreEntry> added;
   std::span<const Row> rest = batch.rows;
   do {
@@ -124,6 +127,7 @@ coro::Task<Result<bool>> RegistryJournal::append(Batch batch) {
     segment.set_position(++end.position);
     segment.set_size(end.growth.size);
     segment.set_rewritten_size(end.growth.rewritten_size);
+    segment.set_wants_all_kinds(end.wants_all_kinds);
     segment.set_batch(take_segment(rest));
     auto creation = store_->create(segment_key(end.head.value), segment.SerializeAsString(), {});
     GOAKT_CO_TRY(const cluster::StoreWrite created, co_await creation);

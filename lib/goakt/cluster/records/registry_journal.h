@@ -41,6 +41,7 @@ class GOAKT_INTERNAL_API RegistryJournal final : public Journal {
     cluster::StoreEntry head = {};
     std::uint64_t position = 0;
     Growth growth = {};
+    bool wants_all_kinds = false;
   };
 
   // Reads what follows `seen_`, and advances that. Returns nothing if the chain is broken.

@@ -22,6 +22,7 @@ std::vector<Row> Replica::prepare(const Transaction& transaction, Writer writer,
 
 void Replica::absorb(Place source, const Batch& batch) {
   GOAKT_ASSERT(places_.contains(source));
+  if (batch.wants_all_kinds && mirrors_) stop_mirroring();
   std::set<Path>& lacking = lacking_[index_of(source)];
   for (const Row& row : batch.rows) {
     highest_ = std::max(highest_, row.revision());
@@ -45,13 +46,22 @@ void Replica::accept(const std::vector<Row>& rows) {
   forget_old_removals();
 }
 
+void Replica::keep(Row row) {
+  if (!row.value) removals_.emplace(row.revision(), Path(row.kind, row.key));
+  snapshot_.set(std::move(row));
+}
+
 void Replica::mirror(const Row& row) {
   for (std::set<Path>& lacking : lacking_) lacking.erase({row.kind, row.key});
   const Row* const own = snapshot_.find(row.kind, row.key);
-  if (!row.value)
-    snapshot_.erase(row.kind, row.key);
-  else if (own == nullptr || *own != row)
-    snapshot_.set(row);
+  if (own == nullptr || *own != row) keep(row);
+}
+
+void Replica::stop_mirroring() {
+  for (const auto& kind : snapshot_.kinds())
+    for (const auto& [key, row] : kind.second)
+      if (is_mirrored(row)) lacking_[index_of(Place::registry)].emplace(row.kind, key);
+  mirrors_ = false;
 }
 
 bool Replica::merge_in(const Row& row) {
@@ -61,8 +71,7 @@ bool Replica::merge_in(const Row& row) {
   const bool has_more = merged != row;
   if (own != nullptr && merged == *own) return has_more;
   for (const Place place : places_) lacking_[index_of(place)].emplace(row.kind, row.key);
-  if (!merged.value) removals_.emplace(merged.revision(), Path(row.kind, row.key));
-  snapshot_.set(std::move(merged));
+  keep(std::move(merged));
   return has_more;
 }
 
@@ -96,7 +105,7 @@ void Replica::forget_old_removals() {
 }
 
 Batch Replica::rows_for(Place place, bool is_whole) const {
-  Batch batch{{}, is_whole};
+  Batch batch{{}, is_whole, /*wants_all_kinds=*/!places_.contains(Place::database)};
   if (is_whole) {
     GOAKT_ASSERT(place != Place::database);
     for (const auto& kind : snapshot_.kinds())

@@ -23,15 +23,18 @@ inline constexpr std::array kPlaces = {Place::database, Place::registry, Place::
 // Not thread-safe.
 //
 // With a database, the copy mirrors it for the kinds that do not change in an outage, so a restore
-// of the database also restores those. All other rows are merged, from wherever they come.
+// of the database also restores those. All other rows are merged, from wherever they come. So are
+// these, once the cluster has had a member without a database, which can get and change them only
+// in the registry.
 class GOAKT_INTERNAL_API Replica {
  public:
-  // A merged removal is remembered for this many revisions. A record can return from a copy that
+  // A removal is remembered for this many revisions. A record can return from a copy that
   // has missed more changes than that.
   static constexpr Revision kRemovalLifetime = 10'000;
 
   // `places` are those that the member has.
-  explicit Replica(std::set<Place> places) : places_(std::move(places)) {}
+  explicit Replica(std::set<Place> places)
+      : places_(std::move(places)), mirrors_(places_.contains(Place::database)) {}
 
   const Snapshot& snapshot() const { return snapshot_; }
 
@@ -56,21 +59,22 @@ class GOAKT_INTERNAL_API Replica {
 
   static std::size_t index_of(Place place) { return static_cast<std::size_t>(place); }
 
-  bool is_mirrored(const Row& row) const {
-    return row.in_outage == InOutage::refused && places_.contains(Place::database);
-  }
+  bool is_mirrored(const Row& row) const { return mirrors_ && row.in_outage == InOutage::refused; }
 
+  void keep(Row row);
   void mirror(const Row& row);
+  void stop_mirroring();
   // Returns true if the copy has more than that row afterwards.
   bool merge_in(const Row& row);
   void compare_with_whole(Place source, const Batch& batch);
   void forget_old_removals();
 
   const std::set<Place> places_;
+  bool mirrors_;
   Snapshot snapshot_;
   Revision highest_ = 0;
   std::array<std::set<Path>, kPlaces.size()> lacking_;
-  // Of the merged rows. An entry stays when its record is written again.
+  // An entry stays when its record is written again.
   std::set<std::pair<Revision, Path>> removals_;
 };
 

@@ -256,6 +256,28 @@ TEST_CASE("a restore of the database restores the records, but keeps the cordons
   CHECK(contents(member) == "a=n1 n2 ");
 }
 
+TEST_CASE("members with and without a database have the same records, and the database gets all") {
+  Members all(DatabaseIs::up);
+  const Member first = all.add();
+  REQUIRE(pin(all, first, "a", "n1"));
+  REQUIRE(pin(all, first, "b", "n1"));
+  all.state = DatabaseIs::absent;
+  const Member without = all.add();
+  all.state = DatabaseIs::up;
+  all.pass(4s);
+  CHECK(contents(without) == "a=n1 b=n1 ");
+  REQUIRE(pin(all, without, "c", "n2"));
+  REQUIRE(unpin(all, without, "a"));
+  REQUIRE(unpin(all, first, "b"));
+  all.pass(2s);
+  for (const Member& member : {first, without}) {
+    CHECK(contents(member) == "c=n2 ");
+    member.records->close();
+  }
+  all.store.clear();
+  CHECK(contents(all.add()) == "c=n2 ");
+}
+
 TEST_CASE("the datacenter that serves the store takes the records of the former cluster") {
   Members all(DatabaseIs::up);
   REQUIRE(pin(all, all.add(), "a", "n1"));
