@@ -4,6 +4,7 @@
 #include "bench/local/support.h"
 #include "bench/net/cluster_node.h"
 #include "bench/net/free_port.h"
+#include "goakt/actor/lookup.h"
 #include "goakt/actor/ports/prepared_spawn.h"
 #include "goakt/actor/system.h"
 #include "goakt/node/node.h"
@@ -82,7 +83,9 @@ class Branch final : public Actor {
  public:
   static inline std::atomic<std::uint64_t> restored{0};
 
-  void receive(ReceiveContext&) override {}
+  UInt64Value echo(const UInt64Value& message) { return message; }
+
+  static constexpr auto handles = handlers(&Branch::echo);
 
   std::optional<std::string> save_snapshot() const override { return std::string(100, 's'); }
 
@@ -152,23 +155,33 @@ GOAKT_BENCHMARK("drain", "10,000 actors move to another node under 50,000 messag
   run.report("delay-p99", p99(delays), "ms");
 }
 
-GOAKT_BENCHMARK("drain-tree", "a tree of 1,000 actors moves to another node") {
-  constexpr std::size_t kTreeSize = 1'000;
+GOAKT_BENCHMARK("drain-tree", "a tree of 10,000 actors with snapshots moves to another node") {
+  const std::uint64_t size = run.count(kActors);
   constexpr std::size_t kFanOut = 10;
   const std::uint16_t seed = free_port();
   const auto staying = start_node(seed, seed);
   const auto leaving = start_node(free_port(), seed);
   std::vector<Pid> tree = {must(leaving->system().spawn<Branch>("tree"))};
-  for (std::size_t i = 1; i < kTreeSize; ++i)
+  for (std::size_t i = 1; i < size; ++i)
     tree.push_back(
         must(spawn_child_from_outside(tree[(i - 1) / kFanOut], "branch-" + std::to_string(i),
                                       {internal::spec_of<Branch>({}), {}})));
 
+  const std::string path = text_form(tree.back().path());
   Branch::restored = 0;
   began = Clock::now();
   std::jthread stopping([&] { must(leaving->stop()); });
-  wait_until("not all actors have moved", [&] { return Branch::restored == kTreeSize; });
+  // The longest wait of a sender, which asks the last actor by its path.
+  double longest = 0;
+  wait_until("not all actors have moved", [&] {
+    const bool has_moved = Branch::restored == size;
+    const auto asked = Clock::now();
+    must(staying->system().ask(path, UInt64Value(), std::chrono::seconds(60)));
+    longest = std::max(longest, seconds_since(asked));
+    return has_moved;
+  });
   run.report("", 1e3 * seconds_since(began), "ms");
+  run.report("longest-ask", 1e3 * longest, "ms");
 }
 
 }  // namespace goakt::bench

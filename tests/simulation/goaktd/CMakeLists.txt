@@ -114,6 +114,14 @@ goakt_planted_fault(grandchildren-not-started ${arrival}
   "start_children(child, tree, path)" "void()" --drain-with-failing-target)
 goakt_planted_fault(resumed-without-descendants actor/ports/move.cc
   "continue_here(below)" "end_stopped(below)" --target-of-tree-dies)
+goakt_planted_fault(unreadable-snapshot-accepted ${arrival}
+  "faults.empty()" "true" --drain-with-failing-target)
+goakt_planted_fault(timers-left-behind actor/ports/belongings.cc
+  "own_timers_of(cell).pack(cell)" "std::vector<MovingTimer>()" --moves-of-busy-tree)
+goakt_planted_fault(children-not-forwarded actor/ports/move.cc
+  "!destination_.descendants.contains(path)" "true" --moves-of-busy-tree)
+goakt_planted_fault(watch-ends-with-move actor/ports/move.cc
+  "unpack_handle(*watcher.system, address)" "unpack_handle(*watcher.system, address.substr(0, 0))" --moves-of-busy-tree)
 goakt_planted_fault(evacuated-without-descendants cluster/placement/packed_tree.cc
   "!target.abilities.moves_actors" "true" --evacuation-of-tree)
 

@@ -5,6 +5,7 @@
 #include "tests/simulation/goaktd/scenarios.h"
 #include "tests/simulation/goaktd/tree.h"
 
+#include <algorithm>
 #include <chrono>
 #include <string>
 
@@ -27,6 +28,22 @@ void drain_with_failing_target(Deployment& cluster) {
   for (const Node* node : others) tree::expect_state(*node);
   actors::spawn(*pick(others), {"later-singleton", true});
   within(2s, "the others serve", [&] { return actors::unserved(others); });
+}
+
+// The feeder's node is the source, the target or neither. Every other target refuses the tree.
+void moves_of_busy_tree(Deployment& cluster) {
+  const Nodes& nodes = cluster.nodes();
+  tree::spawn(*pick(nodes));
+  tree::begin_load(*pick(nodes));
+  for (int round = 0; round < 6; ++round) {
+    Node& source = **std::ranges::find_if(nodes, [](Node* node) { return tree::is_on(*node); });
+    if (round % 2 == 1) tree::fail_on_next_target();
+    const Node& target = *pick(without(nodes, source));
+    Operation(source, std::string(tree::kPath) + "/move", {{"to", target.name()}}).await_end();
+    tree::await_progress();
+  }
+  tree::end_load();
+  tree::expect_state(*pick(nodes));
 }
 
 // Returns at a random step between the first snapshot and the end of the move.
@@ -107,6 +124,7 @@ void rebalance_and_drain(Deployment& cluster) {
 std::vector<Scenario> drain_scenarios() {
   return {
       {"drain-with-failing-target", {}, drain_with_failing_target},
+      {"moves-of-busy-tree", {}, moves_of_busy_tree},
       {"source-of-tree-dies", {}, source_of_tree_dies},
       {"target-of-tree-dies", {.topology = Topology::majority}, target_of_tree_dies},
       {"evacuation-of-tree", {.topology = Topology::datacenters, .nodes = 2}, evacuation_of_tree},

@@ -7,8 +7,10 @@
 #include <google/protobuf/wrappers.pb.h>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -28,17 +30,53 @@ struct History {
   std::int64_t number = 0;               // that all actors have last been given
   bool has_saved = false;
   bool next_target_fails = false;
+  const os::Host* source = nullptr;  // of the last move
   const os::Host* failing_target = nullptr;
+  // By the name of the actor: the last of the numbered tells, and of the timers, that it has had.
+  std::map<std::string, std::uint64_t> tells;
+  std::map<std::string, std::uint32_t> alarms;
+  std::uint64_t sent = 0;
+  bool is_sending = false;
 } history;
+
+using google::protobuf::UInt32Value;
+using google::protobuf::UInt64Value;
+
+constexpr std::array kPaths = {"tree", "tree/left", "tree/left/left-leaf", "tree/right",
+                               "tree/right/right-leaf"};
 
 struct Tick {};
 
+// Each alarm sets the next one, so one that is lost ends the chain.
+void set_alarm(goakt::ReceiveContext& ctx, std::uint32_t number) {
+  UInt32Value alarm;
+  alarm.set_value(number);
+  ctx.schedule_once(alarm, std::chrono::milliseconds(30), "alarm");
+}
+
+// Tells numbers to all actors of the tree by their paths.
+class Feeder final : public goakt::Actor {
+  void begin(const goakt::PostStart&, goakt::ReceiveContext& ctx) {
+    for (const char* path : kPaths) ctx.watch(path);
+    ctx.schedule(Tick{}, std::chrono::milliseconds(3), "tick");
+  }
+
+  void tick(const Tick&, goakt::ReceiveContext& ctx) {
+    if (!history.is_sending) return ctx.shutdown();
+    UInt64Value number;
+    number.set_value(++history.sent);
+    for (const char* path : kPaths) ctx.tell(path, number);
+  }
+
+  void ended(const goakt::Terminated& notice) { violation(notice.path + " has ended"); }
+
+ public:
+  static constexpr std::string_view kind = "feeder";
+  static constexpr auto handles = goakt::handlers(&Feeder::begin, &Feeder::tick, &Feeder::ended);
+};
+
 class Branch final : public goakt::Actor {
   void begin(const goakt::PostStart&, goakt::ReceiveContext& ctx) {
-    name_ = ctx.self().name();
-    note(name_ + " starts on " + os::address_text(os::this_process().host) + " with the number " +
-         std::to_string(number_.value()));
-    history.process = &os::this_process();
     ctx.schedule(Tick{}, std::chrono::milliseconds(200), "tick");
     // It may fail while the node stops, and otherwise the sum shows it.
     if (name_ == kTop || name_ == "right")
@@ -47,6 +85,20 @@ class Branch final : public goakt::Actor {
   }
 
   void tick(const Tick&) { check_process(); }
+
+  void count(const UInt64Value& number, goakt::ReceiveContext& ctx) {
+    check_process();
+    if (number.value() != ++history.tells[name_])
+      violation(name_ + " has got " + std::to_string(number.value()) + " instead of " +
+                std::to_string(history.tells[name_]));
+    if (number.value() == 1) set_alarm(ctx, 1);
+  }
+
+  void ring(const UInt32Value& alarm, goakt::ReceiveContext& ctx) {
+    if (alarm.value() != ++history.alarms[name_])
+      violation(name_ + " has had its alarm " + std::to_string(alarm.value()) + " again");
+    set_alarm(ctx, alarm.value() + 1);
+  }
 
   // Zero only reads the sum.
   goakt::Task<goakt::Result<Int64Value>> assign(const Int64Value& number,
@@ -74,20 +126,33 @@ class Branch final : public goakt::Actor {
 
  public:
   static constexpr std::string_view kind = "branch";
-  static constexpr auto handles = goakt::handlers(&Branch::begin, &Branch::tick, &Branch::assign);
+  static constexpr auto handles = goakt::handlers(&Branch::begin, &Branch::tick, &Branch::count,
+                                                  &Branch::ring, &Branch::assign);
   static constexpr auto exposes = goakt::messages<Int64Value>();
+
+  goakt::Status pre_start(goakt::Context& ctx) override {
+    name_ = ctx.self().name();
+    note(name_ + " starts on " + os::address_text(os::this_process().host) + " with the number " +
+         std::to_string(number_.value()));
+    history.process = &os::this_process();
+    return {};
+  }
 
   std::optional<std::string> save_snapshot() const override {
     history.has_saved = true;
+    history.source = &os::this_process().host;
     os::wake(&history);
-    return std::to_string(number_.value());
+    return std::to_string(number_.value()) + " " + name_;
   }
 
   goakt::Status restore_snapshot(std::string_view snapshot) override {
+    name_ = snapshot.substr(snapshot.find(' ') + 1);
     const os::Host& host = os::this_process().host;
-    if (&host != &history.process->host && std::exchange(history.next_target_fails, false))
+    // Only PostStart of its parent spawns it, so the others have started by then.
+    if (name_ == "right-leaf" && &host != history.source &&
+        std::exchange(history.next_target_fails, false))
       history.failing_target = &host;
-    if (&host == history.failing_target)
+    if (name_ == "right-leaf" && &host == history.failing_target)
       return goakt::fail("simulation.Refused", "the tree cannot start on this node");
     number_.set_value(std::stoll(std::string(snapshot)));
     return {};
@@ -120,6 +185,7 @@ Node* find_host(const std::vector<Node*>& nodes) {
 
 void register_kind(goakt::Plugin& plugin) {
   plugin.actor<Branch>();
+  plugin.actor<Feeder>(Feeder::kind, {.long_lived = true, .relocatable = false});
 }
 
 void spawn(Node& node) {
@@ -141,7 +207,35 @@ void refill(const std::vector<Node*>& nodes) {
   });
 }
 
+void begin_load(const Node& node) {
+  history.is_sending = true;
+  goakt::Json body;
+  body.set("name", "feeder").set("kind", Feeder::kind).set("node", node.name());
+  if (const Reply reply = node.post("/v1/actors", body); reply.status != 201)
+    violation("the spawn of the feeder has failed: " + reply.text());
+  await_progress();
+}
+
+void await_progress() {
+  const std::uint64_t goal = history.sent + (history.is_sending ? 1 : 0);
+  auto alarms = history.alarms;
+  within(std::chrono::seconds(10), "tells and alarms arrive", [&]() -> std::string {
+    for (const std::string_view path : kPaths) {
+      const std::string name(path.substr(path.rfind('/') + 1));
+      if (history.tells[name] < goal) return name + " lacks tells";
+      if (history.alarms[name] == alarms[name]) return name + " has no alarm";
+    }
+    return {};
+  });
+}
+
+void end_load() {
+  history.is_sending = false;
+  await_progress();
+}
+
 void fail_on_next_target() {
+  history.failing_target = nullptr;
   history.next_target_fails = true;
 }
 

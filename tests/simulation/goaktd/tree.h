@@ -29,7 +29,16 @@ void spawn(Node& node);
 // run on one of these nodes.
 void refill(const std::vector<Node*>& nodes);
 
-// The next node to which the tree moves cannot start it, then or later.
+// An actor on that node begins to watch all actors of the tree, and to tell them numbers. They also
+// set one timer after the other. It is a violation if any of these arrives twice or out of order,
+// or if a watch ends.
+void begin_load(const Node& node);
+// Returns when each actor has had a new number and a timer.
+void await_progress();
+// It is a violation unless all numbers arrive.
+void end_load();
+
+// The next node to which the tree moves cannot restore one of its leaves, then or later.
 void fail_on_next_target();
 // Returns when the first move has begun to stop the tree. It is a violation if none does.
 void await_snapshot();

@@ -56,6 +56,7 @@ namespace {
 
 constexpr std::int64_t kSenders = 5;
 constexpr auto kLong = 60s;
+const MoveOptions kLastResort{.grace = kLong, .start_timeout = kLong, .may_lose_children = {"x"}};
 
 Int64Value entry(std::int64_t sender, std::int64_t number) {
   Int64Value message;
@@ -163,7 +164,8 @@ class Ledger final : public Actor {
   bool is_stashing_ = false;
 };
 
-// Does in its turn what a test asks for, and keeps the new address of an actor that it watches.
+// Does in its turn what a test asks for, and keeps the last address of an actor whose end it has
+// learned of.
 class Agent final : public Actor {
  public:
   struct Run {
@@ -172,37 +174,15 @@ class Agent final : public Actor {
 
   std::string run(const Run& request, ReceiveContext& ctx) {
     request.function(ctx);
-    return moved_to_;
+    return ended_;
   }
 
-  void ended(const Terminated& notice) { moved_to_ = notice.moved_to; }
+  void ended(const Terminated& notice) { ended_ = notice.path; }
 
   static constexpr auto handles = handlers(&Agent::run, &Agent::ended);
 
  private:
-  std::string moved_to_;
-};
-
-// Occupies its worker when an actor that it watches has left the node.
-class Occupier final : public Actor {
- public:
-  struct Watch {
-    Pid actor;
-  };
-
-  explicit Occupier(Gate* gate) : gate_(*gate) {}
-
-  std::string watch(const Watch& request, ReceiveContext& ctx) {
-    ctx.watch(request.actor);
-    return {};
-  }
-
-  void ended(const Terminated&) { gate_.pass(); }
-
-  static constexpr auto handles = handlers(&Occupier::watch, &Occupier::ended);
-
- private:
-  Gate& gate_;
+  std::string ended_;
 };
 
 NodeMeta meta_of(std::uint16_t port) {
@@ -331,8 +311,8 @@ struct Member {
   }
 
   // Moves "x", and returns the kind and the path of each loss.
-  std::string losses_of_move(const NodeMeta& target) {
-    const auto results = try_moves({"x"}, target, {kLong, kLong});
+  std::string losses_of_move(const NodeMeta& target, const MoveOptions& options = {kLong, kLong}) {
+    const auto results = try_moves({"x"}, target, options);
     REQUIRE(results.at(0).status);
     std::string text;
     for (const Loss& loss : results[0].losses)
@@ -562,21 +542,18 @@ TEST_CASE_FIXTURE(Trio, "a stash and more messages than remoting can queue move 
 }
 
 TEST_CASE_FIXTURE(Trio, "a forwarder passes on its messages while handlers occupy all workers") {
-  Script& script = a.script;
-  for (Gate* gate : {&script.in_handler, &script.before_claim}) {
-    gate->is_closed = true;
-    const Pid occupier =
-        *a.system->spawn<Occupier>(gate == &script.in_handler ? "first" : "second", {}, gate);
-    REQUIRE(occupier.ask<std::string>(Occupier::Watch{x}, kLong));
-  }
   b.script.before_start.is_closed = true;
   auto moved = a.move_later(b);
   b.script.before_start.await();
   send(2000);
   b.script.before_start.open();
   REQUIRE(moved.get());
-  script.in_handler.await();
-  script.before_claim.await();
+  for (Gate* gate : {&a.script.in_handler, &a.script.before_claim}) {
+    gate->is_closed = true;
+    const Pid occupier = *a.system->spawn<Agent>(gate == &a.script.in_handler ? "first" : "second");
+    REQUIRE(occupier.tell(Agent::Run{[gate](ReceiveContext&) { gate->pass(); }}));
+    gate->await();
+  }
   await_handled(2000);
   // So do the messages that reach it later.
   send(1000);
@@ -597,11 +574,14 @@ TEST_CASE_FIXTURE(Trio, "a bounded mailbox refuses messages during a move, and l
   await_handled(8);
 }
 
-TEST_CASE_FIXTURE(Trio, "watchers on all nodes learn where an actor has moved") {
+TEST_CASE_FIXTURE(Trio, "watchers on all nodes follow an actor that moves") {
   const Pid from_c = *c.system->actor_of("x");
   a.run([&](ReceiveContext& ctx) { ctx.watch(x); });
   c.run([&](ReceiveContext& ctx) { ctx.watch(from_c); });
   REQUIRE(a.move(b));
+  REQUIRE(eventually([&] { return RemoteHandles(*b.system).remote_watchers() == 2; }));
+  for (Member* member : {&a, &c}) CHECK(member->run([](auto&) {}).empty());
+  REQUIRE(b.find().stop_blocking());
   for (Member* member : {&a, &c})
     CHECK(eventually([&] { return member->run([](auto&) {}) == "goakt://sys@127.0.0.1:4102/x"; }));
 }
@@ -665,8 +645,8 @@ TEST_CASE_FIXTURE(Trio, "children from outside move at any depth, with mailboxes
   filled(a.spawn_below(child, "leaf"), 2);
   CHECK(a.losses_of_move(b.meta).empty());
   CHECK(a.script.stops == 3);
-  CHECK_FALSE(child.is_running());
   CHECK(b.losses_of_move(c.meta).empty());
+  CHECK(count_of(child) == 300);
   CHECK(count_of(c.find({"child"})) == 300);
   CHECK(count_of(c.find({"child", "leaf"})) == 2);
   CHECK(LocalActors::options_of(c.find({"child"})).actor.init_timeout == Timespan(7s));
@@ -733,14 +713,45 @@ TEST_CASE_FIXTURE(Trio, "a tree whose move fails continues on the source with it
   CHECK_FALSE(b.runs("child"));
 }
 
-TEST_CASE_FIXTURE(Trio, "a failed move names what the restart on the source has lost") {
-  REQUIRE(internal::spawn_child(x, "plain", internal::spec_of<Agent>({}), {}));
+TEST_CASE_FIXTURE(Trio, "a failed move resets no child, even if it has no snapshot") {
+  const auto plain = internal::spawn_child(x, "plain", internal::spec_of<Agent>({}), {});
+  REQUIRE(plain);
+  const Pid other = a.spawn("other");
+  const Agent::Run nothing{[](ReceiveContext&) {}};
+  REQUIRE(plain->ask<std::string>(Agent::Run{[&](auto& ctx) { ctx.watch(other); }}, kLong));
+  REQUIRE(other.stop_blocking());
+  REQUIRE(eventually([&] { return !plain->ask<std::string>(nothing, kLong)->empty(); }));
   b.script.fails_to_restore = true;
-  const auto results = a.try_moves({"x"}, b.meta, {kLong, kLong});
-  CHECK_FALSE(results.at(0).status);
-  REQUIRE(results[0].losses.size() == 1);
-  CHECK(results[0].losses[0].what == "x/plain");
-  CHECK(results[0].losses[0].kind == Loss::Kind::state);
+  const auto results = a.try_moves({"x"}, b.meta, {.grace = kLong, .accepts_losses = true});
+  CHECK(fails_with(results.at(0).status, ErrorCode::init_failure));
+  CHECK(results[0].losses.empty());
+  CHECK(plain->ask<std::string>(nothing, kLong).value_or("").ends_with("/other"));
+}
+
+TEST_CASE_FIXTURE(Trio, "a child's stash and a backlog that exceeds every queue move in order") {
+  constexpr std::int64_t kBacklog = 100'000;
+  const Pid child = a.spawn_below(x, "child");
+  REQUIRE(child.tell(BoolValue()));
+  filled(child, kBacklog);
+  CHECK(a.losses_of_move(b.meta, {.grace = kLong, .requires_lossless = true}).empty());
+  CHECK(count_of(child) == kBacklog);
+}
+
+TEST_CASE_FIXTURE(Trio, "a stop of a child during a move ends it on whichever node has it") {
+  const Pid child = a.spawn_below(x, "child");
+  a.spawn_below(child, "leaf");
+  b.script.before_start.is_closed = true;
+  auto moved = a.move_later(b);
+  b.script.before_start.await();
+  REQUIRE(child.tell(PoisonPill()));
+  SUBCASE("the move succeeds") {}
+  SUBCASE("the move fails") {
+    b.script.fails_to_restore = true;
+  }
+  b.script.before_start.open();
+  const Member& host = moved.get() ? b : a;
+  CHECK(eventually([&] { return host.find().children_count() == 0; }));
+  CHECK(count() == 0);
 }
 
 TEST_CASE_FIXTURE(Trio, "a child that asks its parent while the tree stops gets its reply") {
@@ -757,10 +768,11 @@ TEST_CASE_FIXTURE(Trio, "a child that asks its parent while the tree stops gets 
   CHECK(count_of(b.find({"child"})) == 2);
 }
 
-TEST_CASE_FIXTURE(Trio, "a move names what it loses, and a lossless one disturbs nothing") {
+TEST_CASE_FIXTURE(Trio, "a move names what it loses, and without consent it disturbs nothing") {
   Script of_child;
   const Pid child = a.spawn_below(x, "child");
   std::string expected;
+  MoveOptions consent{.grace = kLong, .accepts_losses = true};
   SUBCASE("an actor saves no snapshot") {
     REQUIRE(internal::spawn_child(child, "plain", internal::spec_of<Agent>({}), {}));
     expected = "state x/child/plain;";
@@ -769,17 +781,14 @@ TEST_CASE_FIXTURE(Trio, "a move names what it loses, and a lossless one disturbs
     of_child.fails_to_save = true;
     REQUIRE(internal::spawn_child(x, "bad", internal::spec_of<Ledger>({}, &of_child), {}));
     expected = "state x/bad;";
+    CHECK(fails_with(a.move(b, consent), ErrorCode::panic));
+    consent = kLastResort;
   }
-  SUBCASE("a child has stashed messages") {
-    REQUIRE(child.tell(BoolValue()));
-    filled(child, 1);
-    expected = "messages x/child;";
-  }
-  const auto refused = a.move_all({"x"}, b.meta, {.grace = kLong, .requires_lossless = true});
-  CHECK(fails_with(refused[0], ErrorCode::invalid_argument));
+  CHECK_FALSE(a.move(b, {.grace = kLong, .requires_lossless = true}));
+  CHECK_FALSE(a.move(b));
   CHECK(count_of(child) == 0);
   CHECK(a.script.stops == 0);
-  CHECK(a.losses_of_move(b.meta) == expected);
+  CHECK(a.losses_of_move(b.meta, consent) == expected);
   CHECK(b.runs("x"));
 }
 
@@ -791,22 +800,6 @@ TEST_CASE_FIXTURE(Trio, "a tree stays undisturbed if the target lacks the kind o
   CHECK(fails_with(a.move(b), ErrorCode::type_not_registered));
   CHECK(child->ask<std::string>(Agent::Run{[](ReceiveContext&) {}}, kLong));
   CHECK(a.script.stops == 0);
-}
-
-TEST_CASE_FIXTURE(Trio, "a target on which the address of a descendant is taken refuses the tree") {
-  filled(a.spawn_below(a.spawn_below(x, "items"), "first"), 3);
-  const auto other = internal::spawn_from_spec(*b.system, "y", internal::spec_of<Agent>({}), {});
-  REQUIRE(other);
-  b.spawn_below(b.spawn_below(*other, "items"), "first");
-  CHECK(fails_with(a.move(b), ErrorCode::init_failure));
-  CHECK(count() == 0);
-  CHECK(count_of(a.find({"items", "first"})) == 3);
-
-  const auto forced = a.try_moves(
-      {"x"}, b.meta, {.grace = kLong, .start_timeout = kLong, .may_lose_children = {"x"}});
-  REQUIRE(forced.at(0).status);
-  REQUIRE(forced[0].losses.size() == 1);
-  CHECK(forced[0].losses.front().what == "x/items/first");
 }
 
 TEST_CASE_FIXTURE(Trio, "the summary of a tree names the descendants that are too deep") {
@@ -835,7 +828,7 @@ TEST_CASE("as a last resort, a tree moves without the subtree whose kind the tar
 TEST_CASE("a target that takes no children does not hide a child that was spawned too late") {
   Host target;
   target.abilities.moves_actors = false;
-  const MovingTree tree{"x", 0, {}, {Loss{"x/late", Loss::Kind::child}}};
+  const MovingTree tree{"x", 1, {}, {Loss{"x/late", Loss::Kind::child}}};
   const auto packed = pack_tree(tree, target, 10'000);
   REQUIRE(packed);
   REQUIRE(packed->losses.size() == 2);
@@ -843,15 +836,18 @@ TEST_CASE("a target that takes no children does not hide a child that was spawne
   CHECK(packed->losses[1] == tree.losses[0]);
 }
 
-TEST_CASE("a descendant whose kind is too long is lost instead of its whole tree") {
+TEST_CASE(
+    "as a last resort, a descendant whose kind is too long is lost instead of its whole tree") {
   const std::string kind(wire::TakeOver::kMaxKindBytes + 1, 'k');
-  const auto packed = pack_tree({"x", 0, {Descendant{"x/a", kind, {}, "s"}}}, Host{}, 10'000);
+  const auto packed = pack_tree({"x", 0, {Descendant{"x/a", kind, {}, "s"}}}, Host{}, 10'000,
+                                /*may_lose_children=*/true);
   REQUIRE(packed);
   CHECK(packed->descendants.empty());
   CHECK(packed->losses.size() == 1);
 }
 
-TEST_CASE_FIXTURE(Trio, "a child that cannot read its snapshot starts without it") {
+TEST_CASE_FIXTURE(Trio,
+                  "a child that is spawned late starts without a snapshot that it cannot read") {
   filled(a.spawn_by_code(x, "child"), 3);
   CHECK(a.losses_of_move(b.meta).empty());
   b.script.fails_to_restore = true;
@@ -859,15 +855,32 @@ TEST_CASE_FIXTURE(Trio, "a child that cannot read its snapshot starts without it
   CHECK(b.warnings().find("the state of x/child") != std::string::npos);
 }
 
-TEST_CASE_FIXTURE(Trio, "the response names a child that does not start on the target") {
+TEST_CASE_FIXTURE(Trio, "a tree goes back if a child does not start on the target") {
+  const Pid leaf = filled(a.spawn_below(a.spawn_below(x, "child"), "leaf"), 3);
+  b.script.before_start.is_closed = true;
+  auto moved = a.move_later(b);
+  b.script.before_start.await();
+  // These go to the target, which has the name by now.
+  c.send(5);
+  b.script.fails_to_make = true;
+  b.script.before_start.open();
+  CHECK(fails_with(moved.get(), ErrorCode::init_failure));
+  CHECK_FALSE(b.runs("x"));
+  await_handled(8);
+  CHECK(count() == 5);
+  CHECK(count_of(leaf) == 3);
+  CHECK(b.script.handled == 0);
+}
+
+TEST_CASE_FIXTURE(Trio, "the last resort names a child that does not start on the target") {
   a.spawn_below(a.spawn_below(x, "child"), "leaf");
   b.script.before_start.is_closed = true;
-  auto losses = std::async(std::launch::async, [&] { return a.losses_of_move(b.meta); });
+  auto losses =
+      std::async(std::launch::async, [&] { return a.losses_of_move(b.meta, kLastResort); });
   b.script.before_start.await();
   b.script.fails_to_make = true;
   b.script.before_start.open();
   CHECK(losses.get() == "child x/child;child x/child/leaf;");
-  CHECK(b.warnings().find("the child x/child/leaf") != std::string::npos);
 }
 
 TEST_CASE_FIXTURE(Trio, "the inventory of a tree tells what can move") {
@@ -881,12 +894,14 @@ TEST_CASE_FIXTURE(Trio, "the inventory of a tree tells what can move") {
          tree[2].state != StateInMove::saved));
 }
 
-TEST_CASE("a tree that exceeds its request loses the largest snapshots") {
+TEST_CASE(
+    "a tree that exceeds its request stays, or as a last resort loses the largest snapshots") {
   const auto child = [](const char* path, std::size_t bytes) {
     return Descendant{path, "k", {}, std::string(bytes, 's')};
   };
   const MovingTree tree{"x", 100, {child("x/a", 600), child("x/b", 500), child("x/c", 10)}};
-  const auto packed = pack_tree(tree, Host{}, 1'000);
+  CHECK_FALSE(pack_tree(tree, Host{}, 1'000));
+  const auto packed = pack_tree(tree, Host{}, 1'000, /*may_lose_children=*/true);
   REQUIRE(packed);
   REQUIRE(packed->losses.size() == 1);
   CHECK(packed->losses[0].what == "x/a");

@@ -225,7 +225,7 @@ class Holder final : public goakt::Actor {
   static constexpr auto handles = goakt::handlers(&Holder::echo);
 };
 
-TEST_CASE("drain: one that must be lossless fails if the target loses something") {
+TEST_CASE("drain: a tree stays if the target cannot read the snapshot of a child") {
   const auto kinds = [](bool reads_snapshots) -> goakt::TestPlugin {
     return [reads_snapshots](goakt::Plugin& plugin) {
       plugin.actor<Holder>("holder");
@@ -239,8 +239,8 @@ TEST_CASE("drain: one that must be lossless fails if the target loses something"
   REQUIRE(goakt::spawn_child_from_outside(top, "part", {std::move(spec), {}}));
   const goakt::TestDrainOptions lossless{.require_lossless = true};
   CHECK_THROWS_WITH_AS(cluster.drain(0, lossless),
-                       doctest::Contains("has lost the state of 1 actor: top/part"),
-                       goakt::TestFailure);
+                       doctest::Contains("would lose the state of top/part"), goakt::TestFailure);
+  CHECK(cluster.node_of("top") == 0);
 }
 
 TEST_CASE("drain: the last active node refuses it") {
