@@ -1522,7 +1522,7 @@ components:
       properties:
         kind: {const: Operation}
         id: {type: string, pattern: "^op-"}
-        type: {type: string, x-extensible-enum: [actor.move, dc.evacuate, dc.promote, deadletter.replay, debug.bundle, grain.move, index.backfill, node.drain, node.leave, node.shutdown, placement.move, placement.rebalance, state.backup, state.erase, state.prune]}
+        type: {type: string, x-extensible-enum: [actor.move, actor.restore, dc.evacuate, dc.promote, deadletter.replay, debug.bundle, grain.move, index.backfill, node.drain, node.leave, node.shutdown, placement.move, placement.rebalance, state.backup, state.erase, state.prune]}
         target: {type: string}
         state: {enum: [pending, running, cancelling, succeeded, failed, partial, cancelled, unknown], description: "unknown: its node has ended before it stored a result"}
         node: {type: string, description: "the node that ran it, if it comes from the history. There, it has the first 100 failures and no file, and `result.omitted` names the members of the result that were too large"}

@@ -152,13 +152,12 @@ class GOAKT_API Actor {
   virtual Status post_stop(Context&) { return {}; }
 
   // Called before post_stop when the actor, or an actor above it, moves to another node. Returns
-  // the state that travels with it, or nothing if it starts there without state. If it throws, a
-  // top-level actor stays on this node, and a child loses its state. One move may call it
-  // repeatedly.
+  // the state that travels with it, or nothing if it starts there without state. If it throws, the
+  // tree stays on this node. One move may call it repeatedly.
   virtual std::optional<std::string> save_snapshot() const { return std::nullopt; }
 
   // Called on the new object before pre_start, with the result of save_snapshot(). After an error
-  // a top-level actor continues on its former node, and a child starts without its state.
+  // the tree continues on its former node. If it is too late, the actor starts without its state.
   virtual Status restore_snapshot(std::string_view /*snapshot*/) { return {}; }
 };
 

@@ -3,6 +3,7 @@
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/ports/move.h"
 #include "goakt/actor/router.h"
+#include "goakt/node/operations/operations.h"
 #include "goakt/testkit/cluster/process.h"
 #include "goakt/testkit/cluster/test_cluster.h"
 
@@ -178,7 +179,9 @@ Pid spawn(TestCluster& cluster, std::size_t node, const std::string& name, bool 
 
 Pid find(TestCluster& cluster, const std::string& path) {
   const std::size_t node = cluster.node_of(path.substr(0, path.find('/'))).value();
-  return goakt::find_actor(cluster.node(node).system(), path, goakt::NameMatch::exact).value();
+  const auto found = goakt::find_actor(cluster.node(node).system(), path, goakt::NameMatch::exact);
+  REQUIRE(found);
+  return *found;
 }
 
 void run(TestCluster& cluster, const std::string& path, Script script) {
@@ -296,7 +299,7 @@ TEST_CASE("trees: the messages of a child wait until its parent spawns it again"
   fill(old, 0, 2);
   cluster.advance(1s);
   world.children.clear();
-  CHECK(cluster.drain(0).empty());
+  CHECK(cluster.drain(0, kLossless).empty());
   fill(old, 2, 5);
   cluster.advance(1min);
   CHECK(received_by(world, "site/d0").size() == 2);
@@ -326,6 +329,11 @@ TEST_CASE("trees: the messages of a child wait until its parent spawns it again"
     cluster.advance(goakt::kSnapshotLifetime);
     CHECK(cluster.node(*cluster.node_of("site")).dead_letters().size() == 3);
     CHECK(world.notes.count("far:ended site/d0") == 1);
+    const auto history = goakt::testkit::ClusterAccess::process(cluster, *cluster.node_of("site"))
+                             .operations()
+                             .all();
+    REQUIRE(history.size() == 1);
+    CHECK(history[0]->status().result->items("losses").size() == 2);
   }
 }
 

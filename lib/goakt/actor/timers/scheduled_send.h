@@ -3,6 +3,9 @@
 #include "goakt/actor/message/envelope.h"
 #include "goakt/actor/ref.h"
 
+#include <set>
+#include <string>
+
 namespace goakt {
 
 class ActorSystem;
@@ -11,5 +14,8 @@ class ActorSystem;
 // schedules, a timer sends it, so the caller never blocks, and a failure results in a dead letter.
 // Thread-safe.
 void send_scheduled(const ActorSystem& system, Ref to, Message message);
+
+// Returns the references of the schedules that would move with their actors. Thread-safe.
+std::set<std::string> movable_schedules(const ActorSystem& system);
 
 }  // namespace goakt

@@ -7,11 +7,14 @@
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/lookup.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/ports/belongings.h"
+#include "goakt/actor/ports/local_actors.h"
 #include "goakt/actor/ports/remote_cell.h"
 #include "goakt/actor/system.h"
 #include "goakt/actor/timers/scheduled_send.h"
+#include "goakt/base/address.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/uuid.h"
 
@@ -211,6 +214,21 @@ std::vector<MovingTimer> Scheduler::hold_owned(Cell& owner) {
   return packed;
 }
 
+std::set<std::string> Scheduler::movable() const {
+  std::set<std::string> references;
+  const LocalActors actors(system_);
+  MutexLock lock(mutex_);
+  for (const auto& [owner, jobs] : by_owner_) {
+    if (!owner.is_running()) continue;
+    const std::string path = text_form(owner.path());
+    if (!actors.find(top_level_path(path)).is_relocatable()) continue;
+    for (const auto& [reference, job] : jobs)
+      if (MovingTimer moving; pack_message(system_, job->message, moving))
+        references.emplace(reference);
+  }
+  return references;
+}
+
 void Scheduler::release_owned(const Pid& owner) {
   MutexLock lock(mutex_);
   for (const JobPtr& job : owned_by(owner))
@@ -396,6 +414,10 @@ Scheduler& scheduler_of(const System& system) {
 }  // namespace goakt::internal
 
 namespace goakt {
+
+std::set<std::string> movable_schedules(const ActorSystem& system) {
+  return scheduler_of(internal::System::of(system)).movable();
+}
 
 void send_scheduled(const ActorSystem& system, Ref to, Message message) {
   internal::System& runtime = internal::System::of(system);

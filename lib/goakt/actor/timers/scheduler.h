@@ -18,6 +18,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -71,6 +72,8 @@ class Scheduler final : public ScheduleHooks {
   std::vector<MovingTimer> hold_owned(Cell& owner);
   void release_owned(const Pid& owner);
   void erase_owned(const Pid& owner);
+  // See movable_schedules().
+  std::set<std::string> movable() const;
   // Adds a schedule that has moved, unless the actor has created it again.
   Status adopt(Cell& owner, const MovingTimer& moved, TimePoint arrived_at);
 

@@ -1,6 +1,7 @@
 #include "goakt/node/operations/ending_schedules.h"
 
 #include "goakt/actor/system.h"
+#include "goakt/actor/timers/scheduled_send.h"
 
 #include <algorithm>
 #include <utility>
@@ -8,9 +9,13 @@
 
 namespace goakt::operations {
 
-std::size_t describe_ending_schedules(const ActorSystem& system, Json& document) {
+std::size_t describe_ending_schedules(const ActorSystem& system, Json& document, bool is_plan) {
   constexpr std::size_t kSchedulesListed = 1'000;
-  const std::vector<ScheduleInfo> schedules = system.list_schedules();
+  std::vector<ScheduleInfo> schedules = system.list_schedules();
+  if (is_plan)
+    std::erase_if(schedules, [moving = movable_schedules(system)](const ScheduleInfo& schedule) {
+      return moving.contains(schedule.reference);
+    });
   if (schedules.empty()) return 0;
   const std::size_t listed = std::min(schedules.size(), kSchedulesListed);
   Json items = Json::array();

@@ -15,7 +15,9 @@ namespace goakt::operations {
 
 // Returns their number. Unless that is 0, sets "schedules" and "schedulesTruncated" in the plan or
 // the result of a drain.
-GOAKT_INTERNAL_API std::size_t describe_ending_schedules(const ActorSystem& system, Json& document);
+// A plan leaves out those that would move with their actors.
+GOAKT_INTERNAL_API std::size_t describe_ending_schedules(const ActorSystem& system, Json& document,
+                                                         bool is_plan = false);
 void log_ending_schedules(const ActorSystem& system, const Logger& log);
 
 }  // namespace goakt::operations

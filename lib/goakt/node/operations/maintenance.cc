@@ -2,11 +2,15 @@
 
 #include "goakt/base/async/block_on.h"
 #include "goakt/cluster/members/current_view.h"
+#include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/node/operations/move_operation.h"
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
+#include <string>
 #include <utility>
+#include <vector>
 
 namespace goakt::operations {
 
@@ -14,14 +18,27 @@ namespace {
 
 constexpr std::chrono::seconds kMaintenanceInterval{1};
 
+// The move has ended long ago, perhaps as an operation of another node.
+void record_late_losses(Operations& operations, const std::string& actor,
+                        const std::vector<Loss>& losses) {
+  cluster::LossReport report;
+  for (const Loss& loss : losses) report.add(loss);
+  const OperationPtr operation = operations.begin({"actor.restore", actor, "system", {}});
+  report_losses(*operation, report);
+  operations.finish(*operation, fail(ErrorCode::init_failure,
+                                     "after its move, it has lost " + report.describe()));
+}
+
 }  // namespace
 
 Maintenance::Maintenance(Dependencies deps)
     : deps_(std::move(deps)), runner_(deps_), rebalancer_(deps_, runner_) {
   runner_.block_on(open());
+  deps_.mover.on_late_losses(std::bind_front(&record_late_losses, std::ref(deps_.operations)));
 }
 
 Maintenance::~Maintenance() {
+  deps_.mover.on_late_losses({});
   close();
 }
 

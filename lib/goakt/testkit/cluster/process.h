@@ -117,6 +117,8 @@ class GOAKT_INTERNAL_API Process {
   // Requires start_maintenance().
   operations::Maintenance& maintenance() { return *maintenance_; }
 
+  operations::Operations& operations() { return *operations_; }
+
   // Begins a live move of top-level actors to a node that is up. See cluster::Mover::move().
   void move(std::vector<std::string> names, Machine target,
             std::function<void(Result<std::vector<Status>>)> done);

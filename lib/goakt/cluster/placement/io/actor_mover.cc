@@ -79,11 +79,17 @@ ActorMover::ActorMover(ActorSystem& system, Executor bulk, PlacementDependencies
       mover_(bulk_, *cluster_.store, *cluster_.client, node_of(system, cluster_)) {
   set_move_services(system_,
                     std::make_shared<MoveServices>(remote::move_services(cluster_.client)));
-  observe_losses(system_, [this](const std::string& name, const std::vector<Loss>& losses) {
+  on_late_losses({});
+}
+
+void ActorMover::on_late_losses(LossObserver observer) {
+  observe_losses(system_, [this, observer = std::move(observer)](const std::string& name,
+                                                                 const std::vector<Loss>& losses) {
     const std::string lost = describe_losses(losses);
     cluster_.log.warn("an actor has lost a part of its tree after a move",
                       {{"actor", name}, {"lost", lost}});
     cluster_.on_event("actor.warning", name, "after its move, it has lost " + lost);
+    if (observer) observer(name, losses);
   });
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/ports/move.h"
 #include "goakt/base/async/executor.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
@@ -29,6 +30,10 @@ class GOAKT_INTERNAL_API ActorMover {
   // As Mover::move(), from any thread.
   void begin_move(std::vector<std::string> names, Member target, MoveOptions options,
                   Callback<std::vector<MoveResult>> done);
+
+  // Sets who else learns of what a tree loses on this node after its move has ended. An empty
+  // function removes it.
+  void on_late_losses(LossObserver observer);
 
   // Refuses further moves, and waits until running ones have ended and no more messages wait or
   // arrive for actors that have moved. Await it before the node stops. Error: request_timeout.

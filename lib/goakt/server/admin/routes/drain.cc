@@ -65,7 +65,8 @@ Prepared prepare_drain(const char* action, operations::DrainRequest drain,
                          return operation_response(drainer.start(drain));
                        }};
   describe_plan(*plan, node, change);
-  if (const auto ending = operations::describe_ending_schedules(node.system(), *change.detail))
+  if (const auto ending =
+          operations::describe_ending_schedules(node.system(), *change.detail, /*is_plan=*/true))
     change.summary += "; " + counted(ending, "schedule") + " would end with the node";
   if (drain.leaves && (drain.is_forced || plan->blocked.empty()))
     change.summary += "; then " + node.name() + " would stop";
