@@ -118,7 +118,7 @@ def test_a_drain_moves_a_tree_with_its_state(folder):
         assert [int(first.ctl("ask", path, "--int", "0", "--jq", ".message")) for path in paths] == [1, 2, 3, 4]
 
 
-def test_only_a_forced_drain_gives_up_a_child_whose_address_is_taken(folder):
+def test_a_tree_moves_to_a_node_that_has_one_of_the_same_shape(folder):
     cluster, ids = trio(folder)
     with three_nodes(cluster) as (first, second, _):
         for node, member, top in ((first, ids[0], "order2"), (second, ids[1], "order1")):
@@ -127,12 +127,8 @@ def test_only_a_forced_drain_gives_up_a_child_whose_address_is_taken(folder):
             node.ctl("spawn", "first", "--kind", "demo.counter", "--parent", f"{top}/items")
         second.ctl("ask", "order1/items/first", "--int", "7")
 
-        refused = second.try_ctl("drain", ids[1], "--to", ids[0], "--require-lossless", "-y")
-        assert refused.returncode != 0 and "has the address items/first" in refused.stdout + refused.stderr
-        assert int(second.ctl("ask", "order1/items/first", "--int", "0", "--jq", ".message")) == 7
-
-        forced = second.try_ctl("drain", ids[1], "--to", ids[0], "--force", "-y")
-        assert forced.returncode == 0 and "lost 1 child: order1/items/first" in forced.stdout + forced.stderr
+        second.ctl("drain", ids[1], "--to", ids[0], "--require-lossless", "-y")
+        assert [int(first.ctl("ask", f"{top}/items/first", "--int", "0", "--jq", ".message")) for top in ("order1", "order2")] == [7, 0]
 
 
 def test_a_drain_says_what_it_loses_and_can_refuse_that(folder):
