@@ -94,7 +94,6 @@ Uses Command::uses() const {
   return {.prints = prints,
           .sends_requests = !http.empty(),
           .makes_changes = writes || writes_file,
-          .confirms = confirms,
           .waits = waits,
           .detaches = writes && waits && !drives_steps,
           .reads_contexts = noun == "context"};

@@ -76,8 +76,7 @@ struct Command {
   std::function<int(Session&)> run = {};  // returns the exit code
   std::vector<int> exits = {};            // exit codes besides those of every request
   bool takes_node = true;    // false if it applies to the cluster as a whole, and so refuses --node
-  bool confirms = false;     // may ask for confirmation, so that --yes applies to it
-  bool writes_file = false;  // on this machine, so that --dry-run applies to it
+  bool writes_file = false;  // on this machine, so that --dry-run and --yes apply to it
   Prints prints = Prints::table;
   // Corrects uses() for the parsed flags, if it depends on them.
   std::function<void(Uses&)> adjust = {};

@@ -148,8 +148,7 @@ bool applies(const SettingRow& row, const Uses& uses) {
     return uses.prints >= Prints::document;
   if (key == "color" || key == "no-trunc") return uses.prints >= Prints::tree;
   if (key == "columns" || key == "no-headers") return uses.prints >= Prints::table;
-  if (key == "dry-run") return uses.makes_changes;
-  if (key == "yes") return uses.makes_changes || uses.confirms;
+  if (key == "dry-run" || key == "yes") return uses.makes_changes;
   if (key == "wait-timeout") return uses.waits;
   return key == "detach" && uses.detaches;
 }

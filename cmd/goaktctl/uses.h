@@ -16,13 +16,12 @@ enum class Prints : std::uint8_t {
 };
 
 // Describes what a command does when it runs with certain arguments, for example whether it sends
-// requests or asks for confirmation. goaktctl uses this description to decide which global flags
+// requests or changes something. goaktctl uses this description to decide which global flags
 // the command accepts.
 struct Uses {
   Prints prints = Prints::text;
   bool sends_requests = false;
   bool makes_changes = false;
-  bool confirms = false;
   bool waits = false;
   bool detaches = false;
   bool reads_contexts = false;   // even though it sends no request

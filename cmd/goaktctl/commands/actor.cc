@@ -421,7 +421,6 @@ Command actor_stop_command() {
         return change_each(session, *names, stop_request(session, o->if_exists), !o->file.empty());
       },
       .exits = {Exit::not_found, Exit::conflict, Exit::partial},
-      .confirms = true,
   };
 }
 

@@ -175,7 +175,6 @@ Command down_unreachable_command() {
         return exit;
       },
       .exits = {Exit::unsupported},
-      .confirms = true,
       .prints = Prints::document,
   };
 }

@@ -312,7 +312,6 @@ std::vector<Command> context_commands() {
           .flags = {name},
           .run = [o](Session& session) -> int { return remove_context(session, o->name); },
           .exits = {Exit::not_found},
-          .confirms = true,
           .writes_file = true,
           .prints = Prints::names,
       },

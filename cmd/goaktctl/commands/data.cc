@@ -112,7 +112,6 @@ Command data_delete_command() {
                             .line = [](const Json& key) { return "deleted " + key.text("id"); }});
       },
       .exits = {Exit::not_found, Exit::partial},
-      .confirms = true,
   };
 }
 

@@ -149,7 +149,6 @@ Command dc_drain_command() {
       .exits = {Exit::not_found, Exit::conflict, Exit::wait_timeout, Exit::impossible,
                 Exit::partial, Exit::unsupported},
       .takes_node = false,
-      .confirms = true,
       .adjust = [to](Uses& uses) { uses.waits = uses.detaches = !to->empty(); },
   };
 }
@@ -182,7 +181,6 @@ Command dc_promote_command() {
       .exits = {Exit::not_found, Exit::conflict, Exit::wait_timeout, Exit::impossible,
                 Exit::unsupported},
       .takes_node = false,
-      .confirms = true,
   };
 }
 
@@ -218,7 +216,6 @@ Command dc_forget_command() {
         return exit;
       },
       .exits = {Exit::not_found, Exit::conflict, Exit::unsupported},
-      .confirms = true,
   };
 }
 

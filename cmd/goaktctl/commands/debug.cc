@@ -239,7 +239,6 @@ std::vector<Command> debug_commands() {
           .nodes = several_nodes(o->nodes, DefaultNodes::endpoint),
           .run = [o](Session& session) -> int { return write_bundle(session, *o); },
           .exits = {Exit::partial},
-          .confirms = true,
           .writes_file = true,
           .prints = Prints::document,
           .only_observes = true,

@@ -88,7 +88,6 @@ Command mailbox_purge_command() {
                            body);
       },
       .exits = {Exit::not_found, Exit::conflict, Exit::unsupported},
-      .confirms = true,
   };
 }
 

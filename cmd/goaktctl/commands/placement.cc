@@ -71,7 +71,6 @@ Command move_command() {
       .exits = {Exit::not_found, Exit::conflict, Exit::wait_timeout, Exit::impossible,
                 Exit::partial, Exit::unsupported},
       .takes_node = false,
-      .confirms = true,
   };
 }
 

@@ -172,7 +172,6 @@ std::vector<Command> placement_document_commands() {
               },
           .exits = {Exit::conflict, Exit::unsupported},
           .takes_node = false,
-          .confirms = true,
           .prints = Prints::document,
       },
   };

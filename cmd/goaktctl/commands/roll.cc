@@ -640,7 +640,6 @@ std::vector<Command> roll_commands() {
       .exits = {Exit::failed, Exit::conflict, Exit::wait_timeout, Exit::impossible, Exit::partial,
                 Exit::unhealthy, Exit::unsupported},
       .takes_node = false,
-      .confirms = true,
       .prints = Prints::document,
       .drives_steps = true,
   }};

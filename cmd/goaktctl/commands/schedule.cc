@@ -200,7 +200,6 @@ Command schedule_cancel_command() {
         return change_schedules(session, *refs, {"DELETE", "", std::nullopt});
       },
       .exits = {Exit::not_found, Exit::partial},
-      .confirms = true,
   };
 }
 

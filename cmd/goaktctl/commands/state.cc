@@ -137,7 +137,6 @@ Command state_put_command() {
         return exit;
       },
       .exits = {Exit::not_found, Exit::conflict},
-      .confirms = true,
   };
 }
 
@@ -162,7 +161,6 @@ Command state_delete_command() {
                             .line = [&](const Json& row) { return "deleted " + row.text("id"); }});
       },
       .exits = {Exit::not_found, Exit::partial},
-      .confirms = true,
   };
 }
 
@@ -181,7 +179,6 @@ Command state_erase_command() {
         return start_operation(session, state_target(*id, "/erase"), Json::object());
       },
       .exits = {Exit::wait_timeout, Exit::impossible},
-      .confirms = true,
   };
 }
 
@@ -198,7 +195,6 @@ Command state_prune_command() {
         return start_operation(session, "/v1/state/prune", Json::object());
       },
       .exits = {Exit::conflict, Exit::wait_timeout, Exit::impossible},
-      .confirms = true,
   };
 }
 
@@ -215,7 +211,6 @@ Command state_reassign_command() {
             [](const Json& result) { return "the store belongs to " + cell_at(result, "system"); });
       },
       .exits = {Exit::conflict},
-      .confirms = true,
       .prints = Prints::document,
   };
 }
@@ -234,7 +229,6 @@ Command state_acknowledge_loss_command() {
                                      "\nacknowledged commits: " + cell_at(result, "lostCommits");
                             });
       },
-      .confirms = true,
       .prints = Prints::document,
   };
 }
@@ -331,7 +325,6 @@ Command state_drop_command() {
         return change_messages(session, *ids, "DELETE", "", "dropped");
       },
       .exits = {Exit::not_found, Exit::partial},
-      .confirms = true,
   };
 }
 
@@ -382,7 +375,6 @@ Command reminder_cancel_command() {
              .line = [](const Json& row) { return "cancelled " + row.text("reminder"); }});
       },
       .exits = {Exit::not_found, Exit::partial},
-      .confirms = true,
   };
 }
 

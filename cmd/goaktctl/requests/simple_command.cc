@@ -160,7 +160,6 @@ Command make_command(SimpleCommand simple) {
       .run = [arguments](Session& session) { return run(session, *arguments); },
       .exits = std::move(exits),
       .takes_node = false,
-      .confirms = command.confirms,
   };
 }
 
