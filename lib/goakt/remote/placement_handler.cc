@@ -223,9 +223,7 @@ wire::TreeSummary summarize_tree(const Pid& actor) {
     tree.descendants.add(member.path);
     if (member.state == StateInMove::lost) tree.without_snapshot.add(member.path);
     if (!member.role.empty()) tree.roles.insert(member.role);
-    // As in pack_tree(), which skips a descendant that has neither options nor a snapshot.
-    if ((member.is_from_outside || member.state == StateInMove::saved) &&
-        (!is_descendant_path(member.path, members.front().path) || ++sent > Descendant::kMaxCount))
+    if (!is_descendant_path(member.path, members.front().path) || ++sent > Descendant::kMaxCount)
       tree.beyond_limits.add(member.path);
     else if (!member.is_from_outside)
       tree.from_code.add(member.path);
