@@ -20,7 +20,8 @@ using StoredSegment = goaktd::records::v1::Segment;
 
 // With one more record, a segment still fits into a request to etcd, which has at most 1.5 MiB.
 constexpr std::size_t kSegmentBytes = 256 << 10;
-// A reader lists all segments at once if it needs more than this many, and more than this share.
+// A reader lists all segments at once if it needs more than this many, and more than this share
+// of the journal's size.
 constexpr std::uint64_t kSingleReads = 16;
 
 std::string segment_key(const std::string& id) {
@@ -90,7 +91,7 @@ coro::Task<Result<std::optional<Batch>>> RegistryJournal::read_chain(cluster::St
     const std::uint64_t position = segment.position();
     chain.push_back(std::move(segment));
     const std::uint64_t needed = position > seen_.position ? position - seen_.position : position;
-    if (!listed && needed > std::max(kSingleReads, chain.front().position() / kSingleReads)) {
+    if (!listed && needed > std::max(kSingleReads, chain.front().size() / kSingleReads)) {
       auto listing = store_->list(kSegmentPrefix);
       GOAKT_CO_TRY(listed, co_await listing);
     }

@@ -303,7 +303,7 @@ TEST_CASE("changes beside 10,000 records cause no more traffic than beside ten")
       all.database_requests = 0;
       for (int i = 0; i < 100; ++i) {
         REQUIRE(pin(all, writer, "a", std::to_string(i)));
-        if (i % 50 == 49) all.pass(1s);
+        if (i % 50 == 49) all.pass(1100ms);
       }
       CHECK(reader.records->cached().get(kPins, "a")->value == "99");
       return Traffic{all.registry_traffic.requests + all.database_requests,
