@@ -224,6 +224,18 @@ def test_an_address_that_the_machine_lacks_points_to_the_advertised_one(folder, 
         f"address: {PUBLIC} (remoting 50052, discovery 3322, peers 4000): the value of remoting.advertise; the node listens on 0.0.0.0\n")
 
 
+def test_each_setting_says_what_is_wrong_with_an_ipv6_address():
+    plain = ("admin.listen", "api.listen", "discovery.static.hosts", "discovery.dns.server", "etcd.endpoints", "nats.servers")
+    urls = ("tracing.endpoint", "http-client.proxy", "api.allowed-origins")
+    for address, complaint in (("::1:4258", "needs brackets"), ("[::g]:4258", "is not an IPv6 address")):
+        for flag in [f"--{key}={address}" for key in plain] + [f"--{key}=http://{address}" for key in urls]:
+            result = run_goaktd("config", "check", "--cluster.enabled=true", flag)
+            assert result.returncode == 78, flag
+            assert complaint in result.stdout + result.stderr, flag
+    result = run_goaktd("config", "check", "--cluster.enabled=true", "--discovery.dns.server=ns.test:53")
+    assert "must be an IP address with a port" in result.stdout + result.stderr
+
+
 def test_invalid_advertised_addresses_and_ports_are_refused():
     advertise = f"--remoting.advertise={PUBLIC}"
     for flags, complaint in (

@@ -37,9 +37,8 @@ def test_dnsmasq_is_chosen_as_the_name_server(folder):
         for domain, addresses in (("all.test", ["127.0.0.1", "::1"]), (server.SERVICE, ["127.0.0.1:1"])):
             with dns_node(folder, server, domain, chosen) as node:
                 finds(node, *addresses)
-        for flag, error in ((chosen, "Unknown host"), ("--discovery.dns.server=ns.test", "not an IP address")):
-            with dns_node(folder, server, "unknown.test", flag) as node:
-                fails(node, error)
+        with dns_node(folder, server, "unknown.test", chosen) as node:
+            fails(node, "Unknown host")
 
 
 def test_dnsmasq_has_more_records_than_fit_into_a_datagram(folder):

@@ -1,6 +1,7 @@
 #include "goakt/config/checks.h"
 
 #include "goakt/base/formats/host_pattern.h"
+#include "goakt/base/formats/ipv6_advice.h"
 #include "goakt/base/formats/read_file.h"
 #include "goakt/base/formats/safe_text.h"
 #include "goakt/base/host_port.h"
@@ -217,11 +218,11 @@ void check_member(const Settings& settings, Checks& checks) {
   }
   for (const std::string& host : settings.get(kDiscoveryStaticHosts)) {
     const auto address = parse_host_port(host);
-    const auto advice = ipv6_advice(host);
     if (!address || address->port == 0)
-      checks.report(kDiscoveryStaticHosts,
-                    "\"" + host + "\" must be a host with a port, such as 10.0.0.1:3322" +
-                        (advice ? "; " + *advice : ""));
+      checks.report(
+          kDiscoveryStaticHosts,
+          with_ipv6_advice("\"" + host + "\" must be a host with a port, such as 10.0.0.1:3322",
+                           host));
   }
 }
 

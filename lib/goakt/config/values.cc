@@ -1,5 +1,6 @@
 #include "goakt/config/values.h"
 
+#include "goakt/base/formats/ipv6_advice.h"
 #include "goakt/base/formats/plain_text.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
@@ -55,8 +56,7 @@ std::optional<std::string> text_error(const Key& key, const std::string& text) {
       return "must be an IPv4 address";
     case Form::host_port:
       if (text.empty() || parse_host_port(text)) return std::nullopt;
-      if (const auto advice = ipv6_advice(text)) return "must be HOST:PORT; " + *advice;
-      return "must be an address such as 127.0.0.1:4258";
+      return with_ipv6_advice("must be an address such as 127.0.0.1:4258", text);
     case Form::store_id:
       if (text == "auto" || text == "any" || !Uuid::parse(text).value_or(Uuid()).is_none())
         return std::nullopt;

@@ -2,13 +2,16 @@
 
 #include "goakt/actor/system.h"
 #include "goakt/base/clock.h"
+#include "goakt/base/formats/ipv6_advice.h"
 #include "goakt/base/formats/pem.h"
 #include "goakt/base/formats/read_file.h"
+#include "goakt/base/formats/server_url.h"
 #include "goakt/base/host_port.h"
 #include "goakt/config/etcd.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
 #include "goakt/config/topology.h"
+#include "goakt/net/endpoint.h"
 #include "goakt/net/http/client/address.h"
 #include "goakt/net/http/client/proxy.h"
 #include "goakt/net/local_address.h"
@@ -148,6 +151,15 @@ std::vector<config::Diagnostic> check_settings(const config::Settings& settings)
     check(config::kEtcdEndpoints, config::etcd_connection(settings));
     for (const auto key : {config::kDiscoveryEtcdConnection, config::kDatacenterEtcdConnection})
       if (!settings.text(key).empty()) check(key, config::etcd_connection(settings, key));
+    for (const std::string& server : settings.get(config::kNatsServers))
+      if (const auto url = ServerUrl::parse(server, "nats"); !url)
+        findings.push_back(settings.diagnostic(config::kNatsServers,
+                                               "an address is invalid: " + url.error().message()));
+    if (const std::string& server = settings.get(config::kDiscoveryDnsServer);
+        !server.empty() && !net::Endpoint::parse(server))
+      findings.push_back(
+          settings.diagnostic(config::kDiscoveryDnsServer,
+                              with_ipv6_advice("must be an IP address with a port", server)));
   }
   return findings;
 }

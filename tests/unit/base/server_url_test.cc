@@ -97,23 +97,26 @@ TEST_CASE("a plus stays a plus, and an incomplete escape is invalid") {
 }
 
 TEST_CASE("a URL that is refused has its reason") {
-  const std::pair<std::string, std::string> cases[] = {{"::1:4258", "needs brackets"},
-                                                       {"fd00::1", "needs brackets"},
-                                                       {"http://::1:4258", "needs brackets"},
-                                                       {"nats://fd00::1:4222", "needs brackets"},
-                                                       {"[::1:4258", "needs brackets"},
-                                                       {"[fd00::g]:1", "not an IPv6 address"},
-                                                       {"http://[fd00::g]", "not an IPv6 address"},
-                                                       {"http://[::1%]:1", "invalid host"},
-                                                       {"http://a%2Fb", "invalid host"},
-                                                       {"http://[v1.a]:1", "invalid host"},
-                                                       {"http://h:99999", "a port from 1 to 65535"},
-                                                       {"http://h:", "a port from 1 to 65535"},
-                                                       {"http://", "needs a host"},
-                                                       {"http://u:p@h", "credentials"},
-                                                       {"http://h/a#b", "percent-encoded"},
-                                                       {"http://h/?a|b", "percent-encoded"},
-                                                       {"h", "a scheme or a port"}};
+  const std::pair<std::string, std::string> cases[] = {
+      {"::1:4258", "needs brackets"},
+      {"fd00::1", "needs brackets"},
+      {"http://::1:4258", "needs brackets"},
+      {"nats://fd00::1:4222", "needs brackets"},
+      {"[::1:4258", "needs brackets"},
+      {"[fd00::g]:1", "not an IPv6 address"},
+      {"http://[fd00::g]", "not an IPv6 address"},
+      {"http://[::1%]:1", "invalid host"},
+      {"http://a%2Fb", "invalid host"},
+      {"http://[v1.a]:1", "invalid host"},
+      {"http://h:99999", "a port from 1 to 65535"},
+      {"http://h:8x", "a port from 1 to 65535"},
+      {"http://[::1]2:80", "a port from 1 to 65535"},
+      {"http://h:", "a port from 1 to 65535"},
+      {"http://", "needs a host"},
+      {"http://u:p@h", "credentials"},
+      {"http://h/a#b", "percent-encoded"},
+      {"http://h/?a|b", "percent-encoded"},
+      {"h", "a scheme or a port"}};
   for (const auto& row : cases) {
     CAPTURE(row.first);
     const Result<ServerUrl> url = ServerUrl::parse(row.first, "http");

@@ -47,7 +47,9 @@ Result<ServerUrl> ServerUrl::parse(std::string_view text, std::string_view defau
   }
   const std::string zone = adapt_host(full, full.find("://") + 3);
   const auto parsed = boost::urls::parse_uri(full);
-  if (!parsed || parsed->has_fragment())
+  // Version 1.81 takes whatever follows a host and a port for a path, even without a slash.
+  if (!parsed || parsed->has_fragment() ||
+      (!parsed->encoded_path().empty() && !parsed->encoded_path().starts_with('/')))
     return not_a_server(ipv6_advice(text).value_or(
         "it needs a host and a port from 1 to 65535, and spaces, #, brackets and other special "
         "characters must be percent-encoded"));

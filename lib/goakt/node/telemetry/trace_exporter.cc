@@ -1,5 +1,6 @@
 #include "goakt/node/telemetry/trace_exporter.h"
 
+#include "goakt/base/formats/ipv6_advice.h"
 #include "goakt/base/random.h"
 
 #include <algorithm>
@@ -29,7 +30,8 @@ Result<http::Address> parse_collector_url(std::string_view url) {
   constexpr std::string_view kPath = "/v1/traces";
   auto collector = http::Address::parse(url);
   if (!collector || collector->is_unix())
-    return fail(ErrorCode::invalid_argument, "must be a URL such as http://127.0.0.1:4318");
+    return fail(ErrorCode::invalid_argument,
+                with_ipv6_advice("must be a URL such as http://127.0.0.1:4318", url));
   if (collector->path.ends_with('/')) collector->path.pop_back();
   if (!collector->path.ends_with(kPath)) collector->path += kPath;
   return collector;

@@ -1,5 +1,6 @@
 #include "goakt/server/admin/settings_check.h"
 
+#include "goakt/base/formats/ipv6_advice.h"
 #include "goakt/base/formats/read_file.h"
 #include "goakt/base/host_port.h"
 #include "goakt/config/auto_values.h"
@@ -98,7 +99,9 @@ class Checks {
     for (const std::string& origin : settings_.get(config::kApiAllowedOrigins))
       if (!is_origin_pattern(origin))
         report(config::kApiAllowedOrigins,
-               "\"" + origin + "\" is neither * nor an origin such as https://shop.example");
+               with_ipv6_advice(
+                   "\"" + origin + "\" is neither * nor an origin such as https://shop.example",
+                   origin));
   }
 
   bool check_tls() {

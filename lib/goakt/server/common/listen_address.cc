@@ -1,5 +1,6 @@
 #include "goakt/server/common/listen_address.h"
 
+#include "goakt/base/formats/ipv6_advice.h"
 #include "goakt/base/host_port.h"
 
 #include <cerrno>
@@ -50,10 +51,10 @@ Result<net::Endpoint> parse_listen_address(const std::string& text) {
   if (at)
     if (auto endpoint = net::Endpoint::parse(is_localhost ? "127.0.0.1" : at->host, at->port))
       return endpoint;
-  const auto advice = ipv6_advice(text);
-  return fail(ErrorCode::invalid_argument,
-              "\"" + text + "\" is not an IP address with a port, such as 127.0.0.1:4258" +
-                  (advice ? "; " + *advice : ""));
+  return fail(
+      ErrorCode::invalid_argument,
+      with_ipv6_advice("\"" + text + "\" is not an IP address with a port, such as 127.0.0.1:4258",
+                       text));
 }
 
 std::string default_socket_path() {

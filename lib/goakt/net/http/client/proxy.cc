@@ -1,5 +1,6 @@
 #include "goakt/net/http/client/proxy.h"
 
+#include "goakt/base/formats/ipv6_advice.h"
 #include "goakt/base/formats/plain_text.h"
 #include "goakt/net/http/client/url.h"
 
@@ -36,7 +37,8 @@ Result<Proxy> Proxy::parse(std::string_view url) {
   if (!parsed || parsed->tls || parsed->path != "/" || url.find('#') != std::string_view::npos ||
       !(parsed->query.empty() || parsed->query.starts_with(kExcept)))
     return fail(ErrorCode::invalid_argument,
-                "must have the form http://[USER:PASSWORD@]HOST:PORT[?except=HOST,...]");
+                with_ipv6_advice(
+                    "must have the form http://[USER:PASSWORD@]HOST:PORT[?except=HOST,...]", url));
   proxy.address = {parsed->host, parsed->port};
   if (!parsed->user.empty() || !parsed->password.empty())
     proxy.credentials = parsed->user + ":" + parsed->password;

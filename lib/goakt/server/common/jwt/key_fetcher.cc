@@ -2,6 +2,7 @@
 
 #include "goakt/base/backoff.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/formats/ipv6_advice.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/limits.h"
 #include "goakt/server/common/jwt/key_set.h"
@@ -24,8 +25,9 @@ constexpr Backoff kKeyFetchBackoff{std::chrono::seconds(1), std::chrono::seconds
 Result<http::Address> parse_key_url(std::string_view url) {
   auto address = http::Address::parse(url);
   if (!address || address->is_unix())
-    return fail(ErrorCode::invalid_argument,
-                "a URL must begin with https:// and have a valid host and port");
+    return fail(
+        ErrorCode::invalid_argument,
+        with_ipv6_advice("a URL must begin with https:// and have a valid host and port", url));
   if (!address->tls && !is_loopback(address->host))
     return fail(ErrorCode::invalid_argument,
                 "keys from " + address->host + " could be tampered with in transit; use https://");
