@@ -51,7 +51,7 @@ def test_tells_to_a_grain_do_not_overtake_the_backlog_that_its_former_node_passe
         total = sum(tell_up_to(200) for _ in range(100))
         second.ctl("stop", "near", "-y")
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            drain = pool.submit(second.ctl, "drain", "self", "--actor-grace", "100ms", "-y")
+            drain = pool.submit(second.ctl, "drain", "self", "--actor-grace", "100ms", "--accept-losses", "-y")
             while not drain.done():
                 total += tell_up_to(3)
             drain.result()
