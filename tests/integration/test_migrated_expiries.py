@@ -17,7 +17,7 @@ IN_2020, IN_2096 = 1_577_836_800, 3_976_214_400
 # By grain: when the row is due, its schedule, and when a reminder is due that the grain still owes.
 EXPIRIES = {"ended": (IN_2020, "2000", None),
             "lasting": (IN_2096, "3153600000000", None),
-            # Without the end of the wait, the reminder would delay the expiry anew, and would run.
+            # Without the end of the wait, the reminder would delay the expiry anew. It must become a dead letter without an attempt.
             "overdue": (IN_2020, f"2000 {(IN_2020 - 600) * SECOND} {IN_2020 * SECOND}", IN_2020 - 700)}
 
 

@@ -75,9 +75,12 @@ void Activation::forget_reminders(const Effect& effect) {
   });
 }
 
+// An expiry gives up rows at the load, and the first fetch precedes that save.
 bool Activation::is_forgotten(const DueMessage& message) const {
-  return std::ranges::any_of(unsent_.effects,
-                             [&](const Effect& effect) { return forgets(effect, message.key); });
+  return std::ranges::any_of(unsent_.effects, [&](const Effect& effect) {
+    return forgets(effect, message.key) ||
+           (effect.op == Effect::Op::give_up && effect.number == message.number);
+  });
 }
 
 // Returns true if the database may have something that goes before all fetched messages.
