@@ -5,6 +5,7 @@
 #include "goakt/base/result.h"
 #include "goakt/cluster/records/row.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -43,24 +44,21 @@ class GOAKT_INTERNAL_API Journal {
   virtual coro::Task<Result<bool>> append(Batch batch) = 0;
 
   // Returns true if the next batch should be whole, so that the journal can drop its earlier ones.
-  virtual bool wants_whole() const { return false; }
+  // A whole batch would have that number of rows.
+  virtual bool wants_whole([[maybe_unused]] std::size_t rows) const { return false; }
 };
 
-// Tells a journal that keeps replaced rows when to start again. That happens when it has doubled,
-// so it costs a constant amount for each row that was appended.
+// Tells a journal that keeps replaced rows when to start again. That happens when it is twice as
+// large as necessary, so it costs a constant amount for each row that was appended.
 struct Growth {
-  // The number of its rows and batches, now and after the last whole batch.
+  // The number of its rows and batches.
   std::uint64_t size = 0;
-  std::uint64_t rewritten_size = 0;
 
-  void add(const Batch& batch) {
-    size = (batch.is_whole ? 0 : size) + batch.rows.size() + 1;
-    if (batch.is_whole) rewritten_size = size;
-  }
+  void add(const Batch& batch) { size = (batch.is_whole ? 0 : size) + batch.rows.size() + 1; }
 
-  bool wants_whole() const {
+  bool wants_whole(std::size_t rows) const {
     constexpr std::uint64_t kSlack = 256;
-    return size > 2 * rewritten_size + kSlack;
+    return size > 2 * rows + kSlack;
   }
 };
 

@@ -244,7 +244,7 @@ class Records::Core {
   // returns false.
   coro::Task<Result<bool>> append_locked(Link& link, std::vector<Row> rows) {
     GOAKT_ASSERT(!locks_.is_free(link.lock()));
-    Batch batch = replica_.rows_for(link.place, link.journal->wants_whole());
+    Batch batch = replica_.rows_for(link.place, link.journal->wants_whole(replica_.merged_rows()));
     batch.rows.insert(batch.rows.end(), rows.begin(), rows.end());
     const bool owed_notice = std::exchange(link.owes_notice, false);
     auto appending = link.journal->append(batch);

@@ -101,8 +101,7 @@ coro::Task<Result<std::optional<Batch>>> RegistryJournal::read_chain(cluster::St
   for (auto segment = chain.rbegin(); segment != chain.rend(); ++segment)
     if (!decode_rows(segment->batch(), batch.rows)) co_return std::optional<Batch>();
   const StoredSegment last = chain.empty() ? StoredSegment() : chain.front();
-  seen_ = End{std::move(head), last.position(), Growth{last.size(), last.rewritten_size()},
-              last.wants_all_kinds()};
+  seen_ = End{std::move(head), last.position(), Growth{last.size()}, last.wants_all_kinds()};
   batch.wants_all_kinds = seen_.wants_all_kinds;
   has_read_ = true;
   co_return std::optional<Batch>(std::move(batch));
@@ -127,7 +126,6 @@ coro::Task<Result<bool>> RegistryJournal::append(Batch batch) {
     segment.set_previous(std::exchange(end.head.value, Uuid::random().to_string()));
     segment.set_position(++end.position);
     segment.set_size(end.growth.size);
-    segment.set_rewritten_size(end.growth.rewritten_size);
     segment.set_wants_all_kinds(end.wants_all_kinds);
     segment.set_batch(take_segment(rest));
     auto creation = store_->create(segment_key(end.head.value), segment.SerializeAsString(), {});

@@ -4,6 +4,7 @@
 #include "goakt/cluster/records/journal.h"
 #include "goakt/cluster/store/store.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -32,7 +33,7 @@ class GOAKT_INTERNAL_API RegistryJournal final : public Journal {
   coro::Task<Result<std::optional<Batch>>> read() override;
   coro::Task<Result<bool>> append(Batch batch) override;
 
-  bool wants_whole() const override { return seen_.growth.wants_whole(); }
+  bool wants_whole(std::size_t rows) const override { return seen_.growth.wants_whole(rows); }
 
  private:
   // The state of the journal at one moment.

@@ -104,6 +104,13 @@ void Replica::forget_old_removals() {
   }
 }
 
+std::size_t Replica::merged_rows() const {
+  std::size_t count = 0;
+  for (const auto& [kind, rows] : snapshot_.kinds())
+    if (!rows.empty() && !is_mirrored(rows.begin()->second)) count += rows.size();
+  return count;
+}
+
 Batch Replica::rows_for(Place place, bool is_whole) const {
   Batch batch{{}, is_whole, /*wants_all_kinds=*/!places_.contains(Place::database)};
   if (is_whole) {

@@ -50,6 +50,8 @@ class GOAKT_INTERNAL_API Replica {
 
   bool is_ahead_of(Place place) const { return !lacking_[index_of(place)].empty(); }
 
+  // Returns the number of rows that belong into the registry and the file.
+  std::size_t merged_rows() const;
   // Returns the rows that the journal lacks, or all that belong there.
   Batch rows_for(Place place, bool is_whole) const;
 

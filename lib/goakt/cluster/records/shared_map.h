@@ -97,15 +97,16 @@ class SharedMap {
   Value& operator[](const std::string& key) {
     const const_iterator found = find(key);
     const auto entry = std::make_shared<value_type>(key, found != end() ? found->second : Value());
-    const Parts parts = split(root_, key);
-    root_ = join(join(parts.less, make(entry, priority_of(key), nullptr, nullptr)), parts.greater);
+    const Pieces pieces = split(root_, key);
+    root_ =
+        join(join(pieces.less, make(entry, priority_of(key), nullptr, nullptr)), pieces.greater);
     return entry->second;
   }
 
   std::size_t erase(std::string_view key) {
-    const Parts parts = split(root_, key);
-    if (!parts.equal) return 0;
-    root_ = join(parts.less, parts.greater);
+    const Pieces pieces = split(root_, key);
+    if (!pieces.equal) return 0;
+    root_ = join(pieces.less, pieces.greater);
     return 1;
   }
 
@@ -138,7 +139,7 @@ class SharedMap {
     Tree greater;
   };
 
-  struct Parts {
+  struct Pieces {
     Tree less = {};
     Entry equal = {};
     Tree greater = {};
@@ -173,16 +174,16 @@ class SharedMap {
     return found;
   }
 
-  static Parts split(const Tree& node, std::string_view key) {
+  static Pieces split(const Tree& node, std::string_view key) {
     if (!node) return {};
     const int order = node->entry->first.compare(key);
     if (order == 0) return {node->less, node->entry, node->greater};
-    Parts parts = split(order > 0 ? node->less : node->greater, key);
+    Pieces pieces = split(order > 0 ? node->less : node->greater, key);
     if (order > 0)
-      parts.greater = with_children(node, std::move(parts.greater), node->greater);
+      pieces.greater = with_children(node, std::move(pieces.greater), node->greater);
     else
-      parts.less = with_children(node, node->less, std::move(parts.less));
-    return parts;
+      pieces.less = with_children(node, node->less, std::move(pieces.less));
+    return pieces;
   }
 
   static Tree join(const Tree& less, const Tree& greater) {
@@ -197,8 +198,8 @@ class SharedMap {
     if (before == after) return;
     const Node& top = !after || (before && before->priority > after->priority) ? *before : *after;
     const std::string& key = top.entry->first;
-    const Parts former = split(before, key);
-    const Parts present = split(after, key);
+    const Pieces former = split(before, key);
+    const Pieces present = split(after, key);
     compare(former.less, present.less, visit);
     if (former.equal != present.equal)
       visit(key, former.equal ? &former.equal->second : nullptr,

@@ -3,6 +3,7 @@
 #include "goakt/base/assert.h"
 #include "goakt/base/async/strand.h"
 #include "goakt/base/formats/big_endian.h"
+#include "goakt/base/formats/read_file.h"
 #include "goakt/base/hash.h"
 #include "goakt/base/replace_file.h"
 
@@ -11,11 +12,10 @@
 #include <cstdint>
 #include <fcntl.h>
 #include <filesystem>
-#include <fstream>
-#include <sstream>
 #include <string_view>
 #include <system_error>
 #include <unistd.h>
+#include <utility>
 
 namespace goakt::records {
 
@@ -47,7 +47,7 @@ tl::unexpected<Error> journal_file_error(const std::string& path, int number) {
   return fail(ErrorCode::internal, path + ": " + std::generic_category().message(number));
 }
 
-Status append_to_file(const std::string& path, const std::string& frame) {
+Status append_to_file(const std::string& path, std::string_view frame) {
   const int file = ::open(path.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC);
   if (file < 0) return journal_file_error(path, errno);
   errno = ENOSPC;  // A short write sets none.
@@ -59,29 +59,21 @@ Status append_to_file(const std::string& path, const std::string& frame) {
   return {};
 }
 
-Status rewrite_file(const std::string& path, const std::string& frame) {
-  std::error_code ignored;  // replace_file() reports a directory that is missing.
-  std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored);
-  return replace_file(path, frame);
-}
-
 }  // namespace
 
 // It blocks, but only once, and so a node whose records never change needs no thread.
 coro::Task<Result<std::optional<Batch>>> FileJournal::read() {
   if (has_read_) co_return std::optional<Batch>();
-  std::ostringstream contents;
+  std::string bytes;
   if (std::error_code ignored; std::filesystem::is_regular_file(path_, ignored)) {
-    const std::ifstream file(path_, std::ios::binary);
-    if (!file) co_return journal_file_error(path_, errno);
-    contents << file.rdbuf();
+    auto content = read_file(path_, SIZE_MAX);
+    if (!content) co_return fail(ErrorCode::internal, content.error().message());
+    bytes = *std::move(content);
   }
-  const std::string bytes = contents.str();
   std::string_view rest = bytes;
   Batch all;
   all.is_whole = true;
   for (Batch next; take_frame(rest, next); next.rows.clear()) {
-    next.is_whole = growth_.size == 0;
     growth_.add(next);
     all.rows.insert(all.rows.end(), next.rows.begin(), next.rows.end());
   }
@@ -93,7 +85,7 @@ coro::Task<Result<std::optional<Batch>>> FileJournal::read() {
 coro::Task<Result<bool>> FileJournal::append(Batch batch) {
   if (!has_read_) co_return false;
   GOAKT_ASSERT(batch.is_whole || can_continue_);
-  const auto write = batch.is_whole ? &rewrite_file : &append_to_file;
+  const auto write = batch.is_whole ? &replace_data_file : &append_to_file;
   const auto begin = [this, write, frame = frame_of(batch)](const Callback<void>& done) {
     writer_.submit([path = path_, write, frame, done] { done(write(path, frame)); });
   };

@@ -4,6 +4,7 @@
 #include "goakt/base/export.h"
 #include "goakt/cluster/records/journal.h"
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <utility>
@@ -21,7 +22,9 @@ class GOAKT_INTERNAL_API FileJournal final : public Journal {
   coro::Task<Result<std::optional<Batch>>> read() override;
   coro::Task<Result<bool>> append(Batch batch) override;
 
-  bool wants_whole() const override { return !can_continue_ || growth_.wants_whole(); }
+  bool wants_whole(std::size_t rows) const override {
+    return !can_continue_ || growth_.wants_whole(rows);
+  }
 
  private:
   const std::string path_;
