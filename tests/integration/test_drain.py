@@ -118,17 +118,32 @@ def test_a_drain_moves_a_tree_with_its_state(folder):
         assert [int(first.ctl("ask", path, "--int", "0", "--jq", ".message")) for path in paths] == [1, 2, 3, 4]
 
 
-def test_a_tree_moves_to_a_node_that_has_one_of_the_same_shape(folder):
+def test_a_tree_moves_beside_one_of_its_shape_with_its_timers_and_all_tells(folder):
     cluster, ids = trio(folder)
-    with three_nodes(cluster) as (first, second, _):
+    with three_nodes(cluster) as (first, second, third):
         for node, member, top in ((first, ids[0], "order2"), (second, ids[1], "order1")):
             node.ctl("spawn", top, "--kind", "demo.counter", "--node", member)
-            node.ctl("spawn", "items", "--kind", "demo.counter", "--parent", top)
+            node.ctl("spawn", "items", "--kind", "demo.pinger", "--parent", top)
             node.ctl("spawn", "first", "--kind", "demo.counter", "--parent", f"{top}/items")
-        second.ctl("ask", "order1/items/first", "--int", "7")
+        second.ctl("ask", "order1/items", "--type", "google.protobuf.Duration", "--json", '"0.02s"')
+        tell = json.dumps({"to": "order1/items/first", "type": "google.protobuf.Int64Value", "message": "1"}) + "\n"
 
-        second.ctl("drain", ids[1], "--to", ids[0], "--require-lossless", "-y")
-        assert [int(first.ctl("ask", f"{top}/items/first", "--int", "0", "--jq", ".message")) for top in ("order1", "order2")] == [7, 0]
+        def number(*words):
+            return int(first.ctl("ask", *words, "--jq", ".message"))
+
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            sending = pool.submit(third.ctl, "send", "-f", "-", stdin=tell * 3000)
+            eventually("the first tells", lambda: number("order1/items/first", "--int", "0") > 0)
+            assert "losses" not in document(second, "drain", ids[1], "--to", ids[0], "--require-lossless", "-y")["result"]
+            sending.result()
+        eventually("all tells", lambda: number("order1/items/first", "--int", "0") == 3000)
+        assert number("order2/items/first", "--int", "0") == 0
+
+        # The question counts as a ping too.
+        def pings():
+            return number("order1/items", "--type", "google.protobuf.Empty", "--json", "{}")
+
+        eventually("a tick of the timer", lambda: abs(pings() - pings()) > 1)
 
 
 def test_a_drain_says_what_it_loses_and_can_refuse_that(folder):
