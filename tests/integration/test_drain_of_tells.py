@@ -48,17 +48,17 @@ def all_arrive_in_order(node):
 @pytest.mark.parametrize("sink_on", [1, 0], ids=["the receiver moves", "the sender moves"])
 def test_a_drain_succeeds_only_when_its_node_can_stop_without_losing_tells(folder, sink_on):
     with congested(folder, sink_on=sink_on) as (first, second, speed_up):
-        drain = second.ctl("drain", "self", "--detach", "-y").strip()
+        drain = second.ctl("drain", "self", "--accept-losses", "--detach", "-y").strip()
         second.ctl("wait", f"op/{drain}", "--for", f"result.waitingTells>{TELLS // 2}")
         assert set(actors_of(first)) == {"sink", "source"}
         second.ctl("drain", "--cancel", "self", "-y")
 
-        late = operation(second, "drain", "self", "--deadline", "200ms", code=9)
+        late = operation(second, "drain", "self", "--accept-losses", "--deadline", "200ms", code=9)
         assert TELLS // 2 < late["result"]["waitingTells"] < 2 * TELLS
         assert f"{late['result']['waitingTells']} tells would be lost" in late["problem"]["detail"]
 
         speed_up()
-        second.ctl("drain", "self", "-y")
+        second.ctl("drain", "self", "--accept-losses", "-y")
         second.kill()
         all_arrive_in_order(first)
 

@@ -230,7 +230,7 @@ def test_a_node_without_the_kind_passes_calls_on_and_activations_wait_for_the_qu
         assert "backend" in here.call("backend/1")["detail"]
         owner.ctl("cordon", "self")
         assert there.ask("counter/4")["value"] == 1, "a cordon causes no outage"
-        owner.ctl("drain", "self", "--force", "-y")
+        owner.ctl("drain", "self", "--force", "--accept-losses", "-y")
         assert "is drained" in there.call("counter/3")["detail"]
         assert there.call("unknown/1")["detail"].startswith("grain type is not registered")
         owner.ctl("uncordon", "self")

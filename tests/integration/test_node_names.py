@@ -25,7 +25,7 @@ LINES_WITH_NODE = {
     ("node forget", "NODE"): "{} --dry-run",
     ("cordon", "NODE"): "{} n3 --dry-run",
     ("uncordon", "NODE"): "{} --dry-run",
-    ("drain", "NODE"): "{} --leave --no-move --dry-run",
+    ("drain", "NODE"): "{} --leave --no-move --accept-losses --dry-run",
     ("drain", "--to"): "n3 --to {},n1 --dry-run",
     ("move", "--from"): "--from {} --to n3 --dry-run",
     ("move", "--to"): "other --to {} --dry-run",
@@ -168,8 +168,8 @@ def test_commands_find_an_actor_summarize_the_cluster_and_leave_without_moves(fo
         assert first.ctl("cluster", "check", "--summary", "--min-members", "4", "--jq", ".cluster.leader", code=11).strip() == "n1"
 
         plan = ["--dry-run", "-o", "json"]
-        assert first.ctl("drain", "n2", "--leave", "--no-move", *plan) != first.ctl("drain", "n2", "--leave", *plan)
-        first.ctl("drain", "n2", "--leave", "--no-move", "--detach", "-y")
+        assert first.ctl("drain", "n2", "--leave", "--no-move", "--accept-losses", *plan) != first.ctl("drain", "n2", "--leave", *plan)
+        first.ctl("drain", "n2", "--leave", "--no-move", "--accept-losses", "--detach", "-y")
         wait_for_members(first, [cluster.id(0), cluster.id(2)])
 
 

@@ -121,7 +121,7 @@ def test_flows_keep_order_and_back_pressure_and_lose_nothing_in_a_stop_a_drain_a
         produce(second, "moving", 5)
         wait_for_metric(second, "unconfirmed", "moving", 5)
         with worker_with_messages(first, second, "drained"):
-            second.ctl("drain", "self", "-y")
+            second.ctl("drain", "self", "--accept-losses", "-y")
             ask(first, "moving-sink", "Hold", on=False)
         eventually("the messages of the producer that has moved", lambda: len(received(first, "moving-sink")) >= 5)
         assert list(dict.fromkeys(received(first, "moving-sink"))) == numbers(5)

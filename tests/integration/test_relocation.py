@@ -266,7 +266,7 @@ def test_actors_return_after_a_shutdown_of_the_whole_cluster(folder, etcd):
     def leave_without_drains(nodes):
         for node in nodes:
             # The node may end before its response has been sent.
-            node.try_ctl("drain", "self", "--leave", "--no-move", "--detach", "-y")
+            node.try_ctl("drain", "self", "--leave", "--no-move", "--accept-losses", "--detach", "-y")
         for node in nodes:
             node.ends(0)
 

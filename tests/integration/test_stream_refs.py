@@ -39,5 +39,5 @@ def test_a_drain_fails_the_streams_of_its_node_with_a_temporary_error(folder):
         reader, writer = Streamer(first, pool, "reader"), Streamer(second, pool, "writer")
         read = reader.read(writer.offer(1, "idle"))
         reader.await_progress(1)
-        eventually("the drain", lambda: second.try_ctl("drain", cluster.id(1), "-y").returncode == 0)
+        eventually("the drain", lambda: second.try_ctl("drain", cluster.id(1), "--accept-losses", "-y").returncode == 0)
         assert read.result().startswith("1 relocation_in_progress")
