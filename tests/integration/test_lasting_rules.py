@@ -117,6 +117,17 @@ def test_without_its_database_a_cluster_keeps_its_rules_and_changes_only_cordons
         eventually("rules change again", lambda: request(second, "DELETE", "/v1/placement/pins/sum")[0] == 204)
 
 
+def test_documents_of_other_tools_and_of_goaktctl_are_applied(folder):
+    reason = "\U0001F600 \uffff \u202e"
+    with named_pair(folder) as (first, _):
+        apply(first, "---\n# no rules\n---\ncordons:\n  n1: &disk {reason: disk}\n  n9: {<<: *disk}\n---\n", "--force")
+        assert rules(first)["cordons"]["n9"]["reason"] == "disk"
+        for is_escaped in (True, False):
+            apply(first, json.dumps({"cordons": {"n1": {"reason": reason}}}, ensure_ascii=is_escaped), "--force", "-y")
+            apply(first, first.ctl("placement", "get", "-o", "yaml"))
+            assert rules(first)["cordons"]["n1"]["reason"] == reason
+
+
 def test_documents_are_checked_and_no_change_is_lost(folder):
     with named_pair(folder) as (first, second):
         empty = rules(first)
