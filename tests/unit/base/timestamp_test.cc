@@ -37,7 +37,8 @@ TEST_CASE("times are read with any offset, and rejected outside of the range") {
     CHECK_MESSAGE(!parse_timestamp(bad), std::string(bad));
 }
 
-TEST_CASE("lower case and leap seconds are read, but nothing around a time") {
+TEST_CASE("lower case, a space for the T and leap seconds are read, but nothing around a time") {
+  CHECK(parse_timestamp("2023-11-14 23:13:20+01") == WallTime(1'700'000'000s));
   CHECK(parse_timestamp("2016-12-31t23:59:60z") == WallTime(1'483'228'800s));
   const std::string text = "2023-11-14T22:13:20Z";
   for (const std::string& bad : {" " + text, text + "\n", text + '\0' + "x", "-" + text.substr(1)})

@@ -15,14 +15,17 @@ std::string format_timestamp(WallTime time, Fraction fraction) {
 }
 
 std::optional<WideTime> parse_wide_timestamp(std::string_view text) {
+  constexpr std::size_t kDateSize = 10;
+  std::string usual = upper_case(text);
+  // RFC 3339 allows a space instead of the T, and both date(1) and PostgreSQL print one.
+  if (usual.size() > kDateSize && usual[kDateSize] == ' ') usual[kDateSize] = 'T';
   // cctz would accept a negative year and surrounding spaces, and stop at a zero byte.
-  if (text.starts_with('-') || std::ranges::any_of(text, [](char c) { return c <= ' '; }))
+  if (usual.starts_with('-') || std::ranges::any_of(usual, [](char c) { return c <= ' '; }))
     return std::nullopt;
   cctz::time_point<cctz::seconds> whole;
   cctz::detail::femtoseconds rest{};
   // cctz::parse() adds these two parts, which overflows outside of the range of WallTime.
-  if (!cctz::detail::parse("%E4Y-%m-%dT%H:%M:%E*S%Ez", upper_case(text), cctz::utc_time_zone(),
-                           &whole, &rest))
+  if (!cctz::detail::parse("%E4Y-%m-%dT%H:%M:%E*S%Ez", usual, cctz::utc_time_zone(), &whole, &rest))
     return std::nullopt;
   return WideTime{whole, std::chrono::duration_cast<Duration>(rest)};
 }

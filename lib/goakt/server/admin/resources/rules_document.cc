@@ -210,8 +210,9 @@ class RulesReader {
   }
 
   static void read_times(server::Fields& fields, ScheduleRule& schedule) {
-    if (const auto text = fields.text("at")) {
-      const auto time = parse_timestamp(*text).value_or(WallTime()).time_since_epoch();
+    const auto at = fields.text("at");
+    if (at) {
+      const auto time = parse_timestamp(*at).value_or(WallTime()).time_since_epoch();
       schedule.at_ms = std::chrono::floor<std::chrono::milliseconds>(time).count();
       if (schedule.at_ms <= 0)
         fields.add_error("at", "must be a time such as 2030-01-02T03:04:05Z");
@@ -222,8 +223,7 @@ class RulesReader {
     if (!schedule.zone.empty() && !Zone::named(schedule.zone))
       fields.add_error("zone", "must be utc, local, or a known time zone such as Europe/Berlin");
     if (schedule.cron.empty()) {
-      if (schedule.at_ms == 0 && schedule.every_ms == 0)
-        fields.add_error("at", "or everyMs or cron is required");
+      if (!at && schedule.every_ms == 0) fields.add_error("at", "or everyMs or cron is required");
     } else if (schedule.every_ms != 0) {
       fields.add_error("cron", "and everyMs exclude each other");
     } else if (const auto cron = CronExpression::parse(schedule.cron); !cron) {
