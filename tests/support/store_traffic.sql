@@ -77,8 +77,9 @@ BEGIN
     'poll without bookmark', pages_of('SELECT next_poll(NULL)'),
     'backlog', pages_of(format('SELECT backlog(caller(), %L, 5000, 1000, 1000, 1000)', kept)),
     'fetch and save', pages_of(format('SELECT relay(%s)', calls + 1)),
-    'save', pages_of(format('SELECT add_to_cart(%s)', calls + 1)),
-    'by hand', pages_of(format('SELECT add_by_hand(%s)', calls + 1)));
+    -- Averages, because a call costs twice as much whenever a row has to leave its full page.
+    'save', (SELECT avg(pages_of(format('SELECT add_to_cart(%s)', calls + i))) FROM generate_series(1, 100) i),
+    'by hand', (SELECT avg(pages_of(format('SELECT add_by_hand(%s)', calls + i))) FROM generate_series(1, 100) i));
 END $$ LANGUAGE plpgsql;
 
 -- It has the settings of `save`.
