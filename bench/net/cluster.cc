@@ -151,7 +151,10 @@ class SinkParent final : public Actor {
  public:
   explicit SinkParent(Counter counter) : counter_(counter) {}
 
-  void adopt(const Empty&, ReceiveContext& ctx) { must(ctx.spawn<Sink>("sink", {}, counter_)); }
+  Empty adopt(const Empty&, ReceiveContext& ctx) {
+    must(ctx.spawn<Sink>("sink", {}, counter_));
+    return {};
+  }
 
   static constexpr auto handles = handlers(&SinkParent::adopt);
 

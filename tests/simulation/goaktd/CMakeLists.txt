@@ -173,9 +173,6 @@ set(order actor/grains/grain_order.cc)
 goakt_planted_fault(former-node-not-flushed ${order} "!former" "true" --tells-to-moving-grains)
 goakt_planted_fault(passed-on-tells-held ${order}
   "source == GrainSource::passed_on" "false" --tells-to-moving-grains)
-goakt_planted_fault(gateway-holds-no-tells actor/ports/remote.cc
-  "is_passed_on ? internal::GrainSource::passed_on : internal::GrainSource::other_node"
-  "internal::GrainSource::passed_on" --tells-through-standby)
 
 # Datacenters and splits.
 goakt_planted_fault(silent-datacenter-forgotten cluster/lease/lease_policy.cc

@@ -553,6 +553,23 @@ TEST_CASE("messages do not overtake those that wait for the lookup of their grai
   CHECK(cluster->lookups.empty());
 }
 
+TEST_CASE("a node that has forwarded tells to a grain takes them back before later ones") {
+  const auto cluster = std::make_shared<FakeCluster>();
+  cluster->is_cached = true;
+  Stage stage({}, {}, {.grains = cluster});
+  const auto arrive = [&](const char* text, bool is_passed_on) {
+    RemoteAccess(*stage.system)
+        .accept_tell(SpeakerId("a"), Message::of(Say{text}), {}, is_passed_on);
+  };
+  arrive("1", false);
+  CHECK(cluster->seen.read() == "1");
+  REQUIRE(stage.grains().activate(SpeakerId("a")));
+  arrive("2", false);
+  arrive("1", true);
+  stage.system.run();
+  CHECK(stage.journal.read() == "+a 1 2");
+}
+
 TEST_CASE("only an ask goes to an unconfirmed address, and it is located if it is returned") {
   const auto cluster = std::make_shared<FakeCluster>();
   cluster->is_cached = true;
