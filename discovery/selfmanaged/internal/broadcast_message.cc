@@ -1,15 +1,13 @@
 #include "discovery/selfmanaged/internal/broadcast_message.h"
 
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/base/host_port.h"
-
-#include <algorithm>
 
 namespace goakt::discovery {
 
 namespace {
 
 constexpr std::string_view kStart = "goakt-v1|";
-constexpr std::string_view kWhitespace = " \t\n\v\f\r";
 
 }  // namespace
 
@@ -22,9 +20,7 @@ std::optional<Self> decode_broadcast(std::string_view bytes) {
   bytes.remove_prefix(kStart.size());
   const std::size_t end = bytes.find('|');
   if (end == std::string_view::npos) return std::nullopt;
-  std::string_view address = bytes.substr(end + 1);
-  address.remove_prefix(std::min(address.find_first_not_of(kWhitespace), address.size()));
-  address = address.substr(0, address.find_last_not_of(kWhitespace) + 1);
+  const std::string_view address = trimmed(bytes.substr(end + 1));
   const auto parts = parse_host_port(address);
   if (!parts || parts->port == 0) return std::nullopt;
   return Self{.system = std::string(bytes.substr(0, end)), .address = std::string(address)};
