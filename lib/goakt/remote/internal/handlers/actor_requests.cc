@@ -245,20 +245,23 @@ void add_queries(Handlers& handlers, HandlerContext& node) {
 
 // The path of a grain begins with a reserved name. GoAkt's producer takes the messages of a worker
 // back only if it can watch the worker's controller.
-RequestResult<void> check_watched_name(std::string_view name) {
-  if (GrainId::from_path(name) || names::is_controller(name)) return {};
-  return check_user_name(name);
+template <class Query>
+RequestResult<void> check_watch_request(const HandlerContext& node, const Query& query,
+                                        const Request& request) {
+  if (auto ok = check_request(node, query, request, kNothing); !ok) return ok;
+  if (const std::string_view name = query.name();
+      !GrainId::from_path(name) && !names::is_controller(name))
+    if (auto ok = check_user_name(name); !ok) return ok;
+  if (auto address = Address::parse(query.watcher_address()); !address)
+    return reject(RemoteCode::invalid_argument, address.error());
+  return {};
 }
 
 void add_watches(Handlers& handlers, HandlerContext& node) {
   handle<RemoteWatchRequest>(
       handlers, [&node](const auto& q, const Request& r) -> RequestResult<RemoteWatchResponse> {
-        if (auto ok = check_request(node, q, r, kNothing); !ok)
+        if (auto ok = check_watch_request(node, q, r); !ok)
           return tl::unexpected<wire::RemoteError>(ok.error());
-        if (auto ok = check_watched_name(q.name()); !ok)
-          return tl::unexpected<wire::RemoteError>(ok.error());
-        if (auto address = Address::parse(q.watcher_address()); !address)
-          return reject(RemoteCode::invalid_argument, address.error());
         // An actor that is starting can be found by its name, so it must not seem to have ended.
         const std::string path = node.address_of(q.name());
         const Pid pid = node.find_receiver(path).pid;
@@ -271,12 +274,8 @@ void add_watches(Handlers& handlers, HandlerContext& node) {
       });
   handle<RemoteUnWatchRequest>(
       handlers, [&node](const auto& q, const Request& r) -> RequestResult<RemoteUnWatchResponse> {
-        if (auto ok = check_request(node, q, r, kNothing); !ok)
+        if (auto ok = check_watch_request(node, q, r); !ok)
           return tl::unexpected<wire::RemoteError>(ok.error());
-        if (auto ok = check_watched_name(q.name()); !ok)
-          return tl::unexpected<wire::RemoteError>(ok.error());
-        if (auto address = Address::parse(q.watcher_address()); !address)
-          return reject(RemoteCode::invalid_argument, address.error());
         const Pid pid = node.find_receiver(node.address_of(q.name())).pid;
         if (const Pid watcher = node.sender(q.watcher_address()); pid && watcher)
           node.runtime.handles().unwatch(pid, watcher);
