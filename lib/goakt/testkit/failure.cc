@@ -1,18 +1,12 @@
 #include "goakt/testkit/failure.h"
 
+#include "goakt/actor/message/as_protobuf.h"
+
 #include <google/protobuf/message.h>
 #include <google/protobuf/text_format.h>
 #include <google/protobuf/util/message_differencer.h>
 
 namespace goakt::internal {
-
-namespace {
-
-const google::protobuf::Message& protobuf_of(const MessageType& type, const void* value) {
-  return *static_cast<const google::protobuf::Message*>(type.codec->as_protobuf(value));
-}
-
-}  // namespace
 
 std::string describe_message(const MessageType& type, const void* value) {
   if (type.codec == nullptr) return type.name;

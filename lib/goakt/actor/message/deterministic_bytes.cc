@@ -1,6 +1,6 @@
 #include "goakt/actor/message/deterministic_bytes.h"
 
-#include "goakt/actor/message/type.h"
+#include "goakt/actor/message/as_protobuf.h"
 
 #include <google/protobuf/any.pb.h>
 #include <google/protobuf/io/coded_stream.h>
@@ -70,10 +70,9 @@ void repack_anys(google::protobuf::Message& message, int levels) {
 }  // namespace
 
 std::optional<std::string> deterministic_bytes(const Envelope& message) {
-  const WireCodec* const codec = message.type->codec;
-  if (codec == nullptr) return std::nullopt;
-  return deterministic_bytes(
-      *static_cast<const google::protobuf::Message*>(codec->as_protobuf(message.value())));
+  const auto* const value = as_protobuf(message);
+  if (value == nullptr) return std::nullopt;
+  return deterministic_bytes(*value);
 }
 
 std::string deterministic_bytes(const google::protobuf::Message& message) {
@@ -88,13 +87,10 @@ std::string deterministic_bytes(const google::protobuf::Message& message) {
 }
 
 std::optional<std::string> canonical_bytes(const Envelope& message) {
-  const WireCodec* const codec = message.type->codec;
-  if (codec == nullptr) return std::nullopt;
-  const auto& value =
-      *static_cast<const google::protobuf::Message*>(codec->as_protobuf(message.value()));
-  if (!has_any(value)) return std::nullopt;
-  const std::unique_ptr<google::protobuf::Message> copy(value.New());
-  copy->CopyFrom(value);
+  const auto* const value = as_protobuf(message);
+  if (value == nullptr || !has_any(*value)) return std::nullopt;
+  const std::unique_ptr<google::protobuf::Message> copy(value->New());
+  copy->CopyFrom(*value);
   repack_anys(*copy, google::protobuf::io::CodedInputStream::GetDefaultRecursionLimit());
   return deterministic_bytes(*copy);
 }

@@ -1,5 +1,6 @@
 #include "goakt/durable/query/index_set.h"
 
+#include "goakt/actor/message/as_protobuf.h"
 #include "goakt/actor/message/envelope.h"
 #include "goakt/actor/query.h"
 #include "goakt/base/hash.h"
@@ -22,10 +23,6 @@ using google::protobuf::FieldDescriptor;
 constexpr std::size_t kStoredPathSize = 40;
 constexpr std::size_t kStoredHashSize = 12;
 static_assert(kMaxIndexes * (kStoredPathSize + kStoredHashSize + 2) <= storage::kMaxStampSize);
-
-const google::protobuf::Message& reflectable(const MessageType& type, const void* value) {
-  return *static_cast<const google::protobuf::Message*>(type.codec->as_protobuf(value));
-}
 
 Result<const FieldDescriptor*> field_named(const google::protobuf::Descriptor& type,
                                            const std::string& name) {
@@ -94,7 +91,7 @@ Result<IndexSet> IndexSet::resolve(const MessageType& type,
                   "cannot have the index \"" + std::string(path) + "\": " + why);
     };
     if (std::ranges::count(paths, path) > 1) return invalid("it is listed twice");
-    auto index = resolve_index(*reflectable(type, example.value()).GetDescriptor(), path);
+    auto index = resolve_index(*protobuf_of(type, example.value()).GetDescriptor(), path);
     if (!index) return invalid(index.error().message());
     set.indexes_.push_back(std::move(*index));
   }
@@ -132,7 +129,7 @@ storage::Indexed IndexSet::entries_of(const void* value) const {
   indexed.stamp.reserve(stamp_.size());
   for (const FieldIndex& index : indexes_) {
     const std::size_t first = entries.size();
-    collect_entries(reflectable(*type_, value), index, 0, entries);
+    collect_entries(protobuf_of(*type_, value), index, 0, entries);
     if (entries.size() == first) entries.push_back({index.stored_name, std::string(kAbsentValue)});
     const auto own = entries.begin() + static_cast<std::ptrdiff_t>(first);
     std::sort(own, entries.end());

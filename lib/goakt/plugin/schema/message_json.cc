@@ -1,5 +1,6 @@
 #include "goakt/plugin/schema/message_json.h"
 
+#include "goakt/actor/message/as_protobuf.h"
 #include "goakt/actor/message/type.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/formats/json.h"
@@ -150,11 +151,9 @@ std::optional<std::string> try_print(const MessageTypes& types, const Message& m
     if (known == nullptr) return std::nullopt;
     return wire_to_json(types, *known, unknown->bytes, defaults, &parts);
   }
-  const MessageType& type = message.type();
-  if (type.codec == nullptr || type.codec->as_protobuf == nullptr) return std::nullopt;
-  const auto& value =
-      *static_cast<const google::protobuf::Message*>(type.codec->as_protobuf(message.value()));
-  return wire_to_json(types, *value.GetDescriptor(), value.SerializePartialAsString(), defaults,
+  const auto* const value = goakt::internal::as_protobuf(*message.get());
+  if (value == nullptr) return std::nullopt;
+  return wire_to_json(types, *value->GetDescriptor(), value->SerializePartialAsString(), defaults,
                       &parts);
 }
 

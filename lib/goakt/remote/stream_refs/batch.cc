@@ -1,5 +1,6 @@
 #include "goakt/remote/stream_refs/batch.h"
 
+#include "goakt/actor/message/as_protobuf.h"
 #include "goakt/remote/wire/frame.h"
 #include "goakt/remote/wire/payload.h"
 
@@ -22,9 +23,8 @@ std::string_view view_of(const std::vector<std::uint8_t>& bytes) {
 std::size_t size_of(const Message& element, const wire::Serializers* serializers) {
   const MessageType& type = element.type();
   if (type.destroy == nullptr) return type.size;
-  if (type.codec != nullptr && type.codec->as_protobuf != nullptr)
-    return static_cast<const google::protobuf::Message*>(type.codec->as_protobuf(element.value()))
-        ->ByteSizeLong();
+  if (const auto* const value = goakt::internal::as_protobuf(*element.get()))
+    return value->ByteSizeLong();
   if (const auto* const unknown = element.as<UnknownMessage>()) return unknown->bytes.size();
   if (serializers != nullptr)
     if (const auto payload = serializers->encode(element)) return payload->size();
