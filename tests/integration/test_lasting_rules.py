@@ -136,6 +136,7 @@ def test_documents_are_checked_and_no_change_is_lost(folder):
             assert f" -:{line}: " in apply(first, DOCUMENT.replace(right, wrong), code=2), wrong
         for right, wrong, error in (("Int64Value", "Int65Value", "schedules/later/type needs --force"),
                                     ('at: "2200-01-01T00:00:00.000Z"', 'cron: "0 0 0 31 2 *"', "matches no date"),
+                                    ('later: {target: sum, at: "2200', 'sent: {target: sum, at: "2020', "is in the past"),
                                     ("2200-01-01", "2200/01/01", "at must be a time such as"),
                                     ("sum: n1", "grain/nope/t1: n9", "pins/grain/nope/t1 needs --force")):
             assert error in apply(first, DOCUMENT.replace(right, wrong), code=2)

@@ -190,6 +190,10 @@ class RulesReader {
     if (is_unchanged()) return;
     if (CronExpression::parse(schedule.cron) && !operations::next_run(schedule, context_.now))
       refuse(at + "/cron", "matches no date in the future");
+    // A schedule is removed when it has run, so each apply of the document would send it again.
+    if (old == context_.current.schedules.end() && schedule.at_ms > 0 && schedule.every_ms == 0 &&
+        schedule.cron.empty() && WallTime(std::chrono::milliseconds(schedule.at_ms)) < context_.now)
+      refuse(at + "/at", "is in the past, so the message may have been sent; remove the schedule");
     if (const auto message = Message::parse(schedule.type, bytes.value_or("")); !message)
       check(at + "/raw", problem(message.error()));
     else if (const Status fits = schema::check_depth(*message, &*context_.types); !fits)
