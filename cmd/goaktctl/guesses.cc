@@ -31,6 +31,8 @@ constexpr Guess kGuesses[] = {
     {"cluster", "where", "get"},
     {"cluster", "health", "cluster check"},
     {"undrain", "*", "uncordon"},
+    {"resume", "*", "reinstate"},
+    {"purge", "*", "mailbox purge"},
     {"doctor", "*", "cluster check"},
     {"config", "use-context", "context use"},
     {"config", "get-contexts", "context list"},

@@ -2,6 +2,7 @@
 
 #include "command.h"
 #include "exit_codes.h"
+#include "output/losses.h"
 #include "requests/nodes.h"
 #include "requests/object.h"
 #include "requests/paging.h"
@@ -96,7 +97,13 @@ Command operation_get_command() {
       .run = [o](Session& session) -> int {
         if (o->wait) return watch_operation(session, o->id);
         if (o->failures) return list_failures(session, o->id);
-        return get_object(session, schema_of("op"), operation_target(o->id));
+        int exit = Exit::ok;
+        const auto operation = session.get(operation_target(o->id), exit);
+        if (!operation) return exit;
+        session.out().object(schema_of("op"), *operation);
+        if (session.out().is_plain_table() && session.out().flush())
+          for (const std::string& line : loss_lines(*operation)) session.info(line);
+        return exit;
       },
       .exits = {Exit::not_found, Exit::wait_timeout, Exit::impossible, Exit::partial},
       .adjust = [o](Uses& uses) { uses.waits = o->wait; },
