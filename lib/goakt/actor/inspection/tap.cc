@@ -166,8 +166,9 @@ Tap::~Tap() {
 bool Tap::has_ended() const {
   const Pid actor = table_->assigned();
   // Unlike Pid::is_running(), this holds while a grain loads its state, or an actor restarts.
+  const internal::Cell* const cell = internal::PidAccess::cell(actor);
   return actor &&
-         !internal::PidAccess::cell(actor)->accepts(internal::PidAccess::generation(actor));
+         (cell->has(internal::kMoved) || !cell->accepts(internal::PidAccess::generation(actor)));
 }
 
 RingPage<TappedMessage> Tap::take() {

@@ -63,7 +63,8 @@ class GOAKT_INTERNAL_API Tap {
   // Returns the messages recorded since the last call. Their numbers show which were dropped.
   RingPage<TappedMessage> take();
 
-  // Returns true if the actor no longer runs. It is false while the tap waits for a grain.
+  // Returns true if the actor no longer runs on this node. It is false while the tap waits for a
+  // grain.
   bool has_ended() const;
 
  private:
