@@ -128,7 +128,7 @@ Purge purge_in_turn(Cell& cell, const PurgeOptions& options) {
     --left;
     return true;
   });
-  const Error reason(ErrorCode::request_canceled, "an operator has purged the mailbox");
+  const Error reason(ErrorCode::unhandled, "an operator has purged the mailbox");
   while (Envelope* const message = purged.pop_front()) {
     if (is_ask_in_mailbox(*message)) {
       fail_ask(*message, reason.clone());

@@ -55,7 +55,7 @@ struct PurgeOptions {
 // The numbers of messages that a purge concerns. Each message is in one of them.
 struct Purge {
   std::uint64_t replayable = 0;  // tells that become dead letters with their contents
-  std::uint64_t asks = 0;        // their callers get request_canceled
+  std::uint64_t asks = 0;        // their callers get the error `unhandled`
   // Tells that are too large or cannot be copied, or for which the dead letters have no room.
   std::uint64_t lost = 0;
   bool is_done = false;

@@ -57,6 +57,18 @@ tl::unexpected<ProblemDetails> purge_refusal(const Purge& purge, const std::stri
                  "purge one --type at a time and replay those, or pass --accept-losses");
 }
 
+// A type that matches nothing is probably misspelt.
+OrProblem<Purge> checked_purge(const Pid& actor, const std::string& name,
+                               const PurgeOptions& options) {
+  const auto purge = purge_mailbox(actor, options, kHandlerPatience);
+  if (!purge) return mailbox_problem(purge.error(), actor, name);
+  if (!options.type.empty() && purge->replayable + purge->asks + purge->lost == 0)
+    return problem(Problem::not_found,
+                   fmt::format("no message of the type {} waits for {}", options.type, name),
+                   "goaktctl mailbox list shows the types");
+  return *purge;
+}
+
 }  // namespace
 
 HandlerResult get_mailbox(const Request& request, const Pid& actor, const std::string& name,
@@ -96,15 +108,15 @@ Prepared plan_purge(const Request& request, const Pid& actor, const std::string&
     return problem(ProblemDetails::invalid(std::move(errors)));
   PlannedChange change{"mailbox.purge", name, {}, {}};
   if (request.dry_run) {
-    const auto plan = purge_mailbox(actor, {options.type, Mode::count}, kHandlerPatience);
-    if (!plan) return mailbox_problem(plan.error(), actor, name);
+    const auto plan = checked_purge(actor, name, {options.type, Mode::count});
+    if (!plan) return problem(plan.error());
     if (plan->lost != 0 && options.mode == Mode::lossless) return purge_refusal(*plan, name);
     change.summary = purge_summary(*plan, name);
     return change;
   }
   change.run = [actor, name, options]() -> HandlerResult {
-    const auto purge = purge_mailbox(actor, options, kHandlerPatience);
-    if (!purge) return mailbox_problem(purge.error(), actor, name);
+    const auto purge = checked_purge(actor, name, options);
+    if (!purge) return problem(purge.error());
     if (!purge->is_done) return purge_refusal(*purge, name);
     Json json;
     json.set("kind", "Purge").set("name", name).set("deadLetters", purge->replayable);
