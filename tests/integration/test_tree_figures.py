@@ -15,7 +15,7 @@ def actors_below(node, root, *flags):
 
 @pytest.mark.slow
 def test_a_stuck_child_is_found_purged_and_replayed(folder):
-    cluster = Cluster(folder, 2, "--demo.kinds=true")
+    cluster = Cluster(folder, 2, "--demo.kinds=true", "--remoting.insecure=true")
     with cluster.start(0) as home, cluster.start(1) as other:
         cluster.settled()
         for site in ("north", "south"):
@@ -38,9 +38,13 @@ def test_a_stuck_child_is_found_purged_and_replayed(folder):
         eventually("the second backlog", lambda: actors_below(other, "north")["descendantsMailbox"] == 200)
         assert "100 messages of north/hall/d0 could not be replayed" in other.ctl("mailbox", "purge", "north/hall/d0", "--yes", code=4)
 
+        other.ctl("move", "north", "--to", cluster.id(1), "--yes")
+        eventually("the backlog on the new node", lambda: actors_below(other, "north")["descendantsMailbox"] == 200)
+        assert actors_below(other, "north/hall/d0")["state"] == "suspended"
+
         other.ctl("reinstate", "north/hall/d0")
         other.ctl("deadletter", "replay", *other.ctl("deadletter", "list", "--all", "--to", "north/hall/d0", "-o", "name").split())
-        assert json.loads(other.ctl("ask", "north/hall/d0", "--int", "0")) == "1100"
+        eventually("all additions", lambda: json.loads(other.ctl("ask", "north/hall/d0", "--int", "0")) == "1100")
 
         def rates():
             return (actors_below(other, "north/hall/d0")["ratePerSecond"], max(one["ratePerSecond"] for one in rows(other, "top", "--once")[0]))

@@ -61,11 +61,13 @@ struct Belongings {
   std::vector<std::string> topics = {};
   // Messages of other actors of its tree may be waiting in its old mailbox.
   bool has_backlog = false;
+  // The reason of hold_messages(), if an operator has suspended it.
+  std::string suspension = {};
 
   // Returns an upper bound of their size in a request.
   std::size_t bytes() const {
     constexpr std::size_t kFraming = 16;
-    std::size_t sum = 0;
+    std::size_t sum = suspension.size();
     for (const MovingTimer& timer : timers) sum += timer.bytes();
     for (const MovingTimer& schedule : schedules) sum += schedule.bytes();
     for (const MovingWatch& watch : watches)

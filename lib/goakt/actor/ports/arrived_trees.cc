@@ -3,6 +3,7 @@
 #include "goakt/actor/internal/completion.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
@@ -187,7 +188,8 @@ void ArrivedTrees::on_top_started(Cell& top, const Arrival& arrival) {
   tree->top = pid_of(top);
   tree->phase = Phase::on_trial;
   const Belongings& belongings = arrival.belongings;
-  if (tree->waiting.empty() && belongings.timers.empty() && belongings.schedules.empty()) {
+  if (tree->waiting.empty() && belongings.timers.empty() && belongings.schedules.empty() &&
+      belongings.suspension.empty()) {
     tree->backlogged.clear();
     lock.unlock();
     unpack_before_post_start(top, belongings, tree->arrived_at);
@@ -254,6 +256,9 @@ void ArrivedTrees::welcome(Cell& cell, const TreePtr& tree, Belongings belonging
     const TimePoint now = system_.clock.now();
     if (!limit) {
       limit = now + kPostStartPatience;
+      // It fails only if PostStart has failed or stopped the actor.
+      if (!brought->suspension.empty())
+        static_cast<void>(hold_messages(started, brought->suspension));
       hold(started, *tree);
     }
     const CellExtension* const x = extension_or_null(started);

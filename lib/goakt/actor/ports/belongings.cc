@@ -35,8 +35,12 @@ std::string tree_path_of(const Cell& cell) {
 Belongings pack_belongings(Cell& cell) {
   Belongings belongings;
   belongings.schedules = scheduler_of(*cell.system).hold_owned(cell);
-  const CellExtension* const x = extension_or_null(cell);
+  CellExtension* const x = extension_or_null(cell);
   if (x == nullptr) return belongings;
+  if ((cell.masked & kMaskHeld) != 0) {
+    MutexLock lock(x->shared_mutex);
+    belongings.suspension = x->state_reason;
+  }
   if (x->timers) belongings.timers = own_timers_of(cell).pack(cell);
   belongings.topics = Topics::subscribed_by(cell);
   for (const Watched& watched : watches_of(cell)) {

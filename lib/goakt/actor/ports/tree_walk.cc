@@ -60,7 +60,6 @@ Result<Belongings> save_actor(Cell& cell, const std::string& path, const TreeMov
   const auto lose = [&](std::string reason) {
     losses.push_back({path, Loss::Kind::state, std::move(reason)});
   };
-  if ((cell.masked & kMaskHeld) != 0 && !how.is_last_resort) return fail(ErrorCode::suspended);
   if (is_unstarted(cell)) {
     departure.snapshot = extension_of(cell).start->after_move->snapshot;
     if (departure.has_state) lose("it saves no snapshot");

@@ -56,10 +56,11 @@ void write_belongings(const Belongings& belongings, internalpb::MovingBelongings
   }
   for (const std::string& topic : belongings.topics) to.add_topics(topic);
   to.set_has_backlog(belongings.has_backlog);
+  to.set_suspension(belongings.suspension);
 }
 
 Belongings read_belongings(const internalpb::MovingBelongings& from) {
-  Belongings belongings{.has_backlog = from.has_backlog()};
+  Belongings belongings{.has_backlog = from.has_backlog(), .suspension = from.suspension()};
   for (const auto& timer : from.timers()) belongings.timers.push_back(read_moving_timer(timer));
   for (const auto& schedule : from.schedules())
     belongings.schedules.push_back(read_moving_timer(schedule));
