@@ -171,11 +171,11 @@ def test_a_flood_of_tells_from_another_node_gets_back_pressure_before_the_memory
         spawn_here(sender, "flooder", "neighbour.flooder")
 
         def is_held_back():
-            flood(sender, 500)
+            refused = flood(sender, 500)
             invariant(metric(receiver, "goakt_memory_exhausted") == 0, "the flood has filled the memory")
-            return (metric(receiver, 'goakt_limit_reached_total{limit="backlog_memory",effect="refused"}')
-                    and metric(sender, 'goakt_dead_letters_total{reason="backpressure"}'))
+            return metric(receiver, 'goakt_limit_reached_total{limit="backlog_memory",effect="refused"}') and refused > 0
         eventually("back-pressure", is_held_back)
+        assert not metric(sender, 'goakt_dead_letters_total{reason="backpressure"}'), "try_tell has accepted a message that was not sent"
         assert_that_others_live_beside_the_sink(receiver)
         assert reply_of(sender, "grains/neighbour.ledger/new", "google.protobuf.Int32Value", 0) == "2"
         assert not metric(receiver, 'goakt_dead_letters_total{reason="mailbox-full"}')
