@@ -75,7 +75,7 @@ NAMES = {
     r'"balance": 100': '"value": 100',
 }
 # Commands that document 13 but succeed on this node.
-HERE = {"node ping", "debug stacks", "spawn", "top", "get", "ask", "passivate", "trace", "cluster check"}
+HERE = {"node ping", "debug stacks", "spawn", "top", "get", "ask", "passivate", "trace", "cluster check", "mailbox list", "mailbox purge"}
 # Examples that wait for other nodes: exit code, and a shorter timeout.
 ENDS = {
     "goaktctl wait nodes --for 'members>=3' --for settled --wait-timeout 60s": (8, "60s", "100ms"),

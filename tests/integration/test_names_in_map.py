@@ -32,12 +32,16 @@ def settled(node, ids):
     return {one["owner"] for one in found} == set(ids) and not any(one["movingFrom"] for one in found)
 
 
-def wait_for_entries(nodes, count):
-    """In addition, the map has the probe of the check, which expires, and the markers, which are written in the background."""
+def wait_for_entries(nodes, count, batches=(1,)):
+    """In addition, the map has the probe of the check, which expires, and the markers, which are written in the background.
+
+    The records have a head, and an entry for each batch of changes. `batches` has the possible numbers of those.
+    """
     def look():
         check_says_healthy(nodes[-1])
-        assert sum(one["entries"] for one in partitions(nodes[-1])) == count + 1 + 271
-        assert sum(metric(node, 'goakt_map_entries{copy="primary"}') for node in nodes) == count + 1 + 271
+        entries = sum(one["entries"] for one in partitions(nodes[-1]))
+        assert entries - (count + 1 + 271 + 1) in batches
+        assert sum(metric(node, 'goakt_map_entries{copy="primary"}') for node in nodes) == entries
     eventually(look)
 
 
@@ -167,7 +171,8 @@ def test_names_survive_joins_and_leaves(folder):
         for name in ("own-0", "own-1"):
             spawn(last, name)
         # The other entries are two actors, the session, and the identity of the store.
-        wait_for_entries([last], len(names) + 2 + 1 + 1)
+        # Each of the two shutdowns is stored when it ends, and when it begins unless it is very short.
+        wait_for_entries([last], len(names) + 2 + 1 + 1, batches=range(1 + 2, 1 + 4 + 1))
         assert metric(last, "goakt_map_partitions_lost_total") == 0
         assert last.lines("the actor registry does not respond; actors wait until it does") == [], "the actors have not paused"
 
