@@ -350,7 +350,7 @@ class Records::Core {
   std::vector<Follower> followers_;
 };
 
-Records::Records(Journals journals, Clock& clock, Executor executor)
+Records::Records(const Journals& journals, Clock& clock, Executor executor)
     : core_(std::make_shared<Core>(journals, clock, std::move(executor))) {}
 
 Records::~Records() {

@@ -45,7 +45,7 @@ class GOAKT_INTERNAL_API Records {
   using Follower = std::function<void(const Snapshot& before, const Snapshot& after)>;
 
   // Reads nothing yet. The executor must run until close().
-  Records(Journals journals, Clock& clock, Executor executor);
+  Records(const Journals& journals, Clock& clock, Executor executor);
   // Calls close().
   ~Records();
   Records(const Records&) = delete;

@@ -29,7 +29,7 @@ class SharedMap {
   using mapped_type = Value;
 
   // Any change of the map invalidates it.
-  class const_iterator {
+  class const_iterator {  // NOLINT(readability-identifier-naming): the name is that of std::map
    public:
     using iterator_category = std::forward_iterator_tag;
     using value_type = SharedMap::value_type;

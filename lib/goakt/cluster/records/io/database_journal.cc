@@ -95,6 +95,7 @@ coro::Task<Result<bool>> DatabaseJournal::append(Batch batch) {
   GOAKT_ASSERT(!batch.is_whole && !batch.rows.empty());
   if (!cursor_) co_return false;
   std::vector<storage::RecordRow> rows;
+  rows.reserve(batch.rows.size());
   for (const Row& row : batch.rows)
     rows.push_back(storage::RecordRow{row.kind, row.key, row.value, encode_lineage(row)});
   auto writing = write_page(options_.cluster, *cursor_, std::move(rows));
