@@ -100,7 +100,7 @@ Verified verify_one(Database& db, const Verify& verify, std::size_t& bytes) {
 std::size_t size_of_response(const Loaded& row) {
   std::size_t bytes = row.state.bytes.size() + row.waiting.size() * sizeof(WaitingMessage);
   if (row.lone_message) bytes += row.lone_message->body.size();
-  for (const std::string& key : row.keys) bytes += sizeof(key) + key.size();
+  for (const std::string& key : row.keys) bytes += sizeof(std::string) + key.size();
   for (const OwnRow& own : row.own_rows)
     bytes += sizeof(own) + own.key.name.size() + own.schedule.size() + own.body.size();
   return bytes;
@@ -175,7 +175,8 @@ std::vector<Found> look_up_all(Database& db, std::span<const Lookup* const> look
   std::size_t bytes = 0;
   for (const Lookup* request : lookups) {
     const Found& body = results.emplace_back(look_up_one(db, *request));
-    if (body && (bytes += body->size()) >= kMaxFetchedBytes) break;
+    bytes += body ? body->size() : 0;
+    if (bytes >= kMaxFetchedBytes) break;
   }
   return results;
 }
