@@ -37,6 +37,8 @@ SHOWN_BY = {
     "Metric": [["metrics"]],
     "Setting": [["config", "show", "--origin"]],
     "Plan": [["stop", "a", "--dry-run"]],
+    "WaitingMessage": [["mailbox", "list", "held", "--bodies", "--quiet"]],
+    "Purge": [["mailbox", "purge", "held", "--yes"]],
     "TraceEntry": [],  # see trace()
     "Topic": [],  # see topic()
     "Publication": [],
@@ -60,7 +62,8 @@ NOT_HERE = {("Node", "problem"),          # of a member with invalid metadata
             ("DiscoveryProvider", "publishedSince"),  # a static list publishes nothing
             ("DiscoveryProvider", "failingSince"),
             ("DiscoveryProvider", "lastError"),
-            ("TraceEntry", "from")}  # of a message that another actor has sent; the demo actors send none
+            # Of a message that another actor has sent; the demo actors send none.
+            ("TraceEntry", "from"), ("WaitingMessage", "from")}
 
 
 def unique(pairs):
@@ -128,6 +131,9 @@ def make_objects(node):
     node.ctl("send", "a/b", "--int", str(2**62), "--count", "2")  # The second one overflows.
     letters = eventually("a dead letter", lambda: objects(node.ctl("deadletter", "list", "-o", "json")))
     node.ctl("deadletter", "replay", letters[0]["id"])
+    node.ctl("spawn", "held", "--kind", "demo.echo")
+    node.ctl("suspend", "held")
+    node.ctl("send", "held", "--string", "x")
     replica = Replica(node)
     for key in ("counter-visits", "counter-sales"):
         replica.write(key, 1)

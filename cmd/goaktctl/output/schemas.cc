@@ -126,7 +126,7 @@ std::vector<Schema> make_schemas() {
         {"BUSIEST", "work.busiest", busiest, 40},
         {"REASON", "reason", text, 80}}},
       {"WaitingMessage",
-       "waiting-message",
+       "waiting",
        "position",
        {{"POSITION", "position", number, 1000},
         {"TYPE", "type", text, 90},
