@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <filesystem>
 #include <set>
 #include <string>
 #include <vector>
@@ -129,6 +130,13 @@ void records_in_etcd(Deployment& cluster) {
   within(120s, "the cluster is healthy", [&] { return cluster.unhealthy(nodes); });
   spread_weight(*nodes.front(), *nodes.back());
   within(1s, "the members have kept their pins", [&] { return other_pins(nodes, pinned); });
+  // A node without its data.dir gets the pins only if the others have written them again.
+  Node& replaced = *pick(nodes);
+  replaced.stop();
+  std::filesystem::remove_all(replaced.name());
+  replaced.start();
+  within(120s, "the cluster is healthy again", [&] { return cluster.unhealthy(nodes); });
+  within(5s, "the new node has the pins", [&] { return other_pins(nodes, pinned); });
 }
 
 // The second site is a standby, which writes its records without the store lease.
