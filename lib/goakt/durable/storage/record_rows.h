@@ -1,7 +1,9 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -22,9 +24,17 @@ struct RecordRow {
   // Nothing if the record has been removed.
   std::optional<std::string> value;
   std::string lineage;
+  // The members write it again if the store loses it. It is not stored.
+  bool is_restorable = false;
 
   bool operator==(const RecordRow&) const = default;
 };
+
+// Returns false if the batch must not count as an acknowledged commit. Members record a failure
+// just when their server may fail too, and a failover that lacks only this has lost nothing.
+inline bool raises_mark(std::span<const RecordRow> batch) {
+  return !std::ranges::all_of(batch, &RecordRow::is_restorable);
+}
 
 // Identifies a batch. The default is the state before the first one.
 struct RecordCursor {

@@ -262,10 +262,10 @@ class SimulatedConnection final : public Connection {
     Mark mark;
     auto is_appended = guarded(Access::write, [&](PostgresServer::Data& data) -> Result<bool> {
       GOAKT_CHECK(session_.known()->check_commit(session_.server().id));
-      mark = data.marks.raise(session_.server().id, 1);
+      if (raises_mark(rows)) mark = data.marks.raise(session_.server().id, 1);
       return data.tables->connect()->append_records(cluster, known, tag, rows);
     });
-    if (is_appended) session_.known()->add({&mark, 1});
+    if (is_appended && raises_mark(rows)) session_.known()->add({&mark, 1});
     return is_appended;
   }
 

@@ -97,7 +97,8 @@ coro::Task<Result<bool>> DatabaseJournal::append(Batch batch) {
   std::vector<storage::RecordRow> rows;
   rows.reserve(batch.rows.size());
   for (const Row& row : batch.rows)
-    rows.push_back(storage::RecordRow{row.kind, row.key, row.value, encode_lineage(row)});
+    rows.push_back(storage::RecordRow{row.kind, row.key, row.value, encode_lineage(row),
+                                      row.in_outage == InOutage::accepted});
   auto writing = write_page(options_.cluster, *cursor_, std::move(rows));
   GOAKT_CO_TRY(const auto end, co_await writing);
   if (end) cursor_ = end;
