@@ -82,6 +82,18 @@ def test_an_error_in_a_new_file_fails_the_check(tmp_path, name):
     assert failed == [linter] and name in output and rule in output, output
 
 
+def test_a_finding_in_the_second_source_of_a_unit_has_its_own_line(tmp_path):
+    repository = Repository(tmp_path)
+    repository.write("lib/first.cc", "int first() {\n  return 1;\n}\n")
+    repository.write("lib/second.cc", "// A comment.\n" + PLANTED["lib/source.cc"][0])
+    unit = "build/dev/Unity/unity_0.cxx"
+    repository.write(unit, "".join(f'#include "{tmp_path}/lib/{name}.cc"\n' for name in ("first", "second")))
+    repository.write("build/dev/compile_commands.json", json.dumps(
+        [{"directory": f"{tmp_path}/build/dev", "file": f"{tmp_path}/{unit}", "command": "c++ -std=c++20"}]))
+    failed, output = lint(tmp_path)
+    assert failed == ["clang-tidy-16"] and "lib/second.cc:2:" in output and "lib/first.cc:" not in output, output
+
+
 def test_a_new_file_stays_new_when_it_is_committed_and_moved(tmp_path):
     repository = Repository(tmp_path)
     repository.write("first.sh", "#!/bin/sh\necho $1\n")

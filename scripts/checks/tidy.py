@@ -66,15 +66,14 @@ def digest_of(command: Command, inputs: list[str]) -> str:
     return hashlib.sha256(repr(command).encode() + b"".join(map(digest_of_file, inputs))).hexdigest()
 
 
-def text_of(name: str) -> str:
-    path = Path(ROOT, name)
+def text_of(path: str) -> str:
     # As the main file, a header would be told that its using-declarations are unused. Sources need those checks, so they are not included.
-    return f'#include "{path}"\n' if name.endswith(".h") else path.read_text(encoding="utf-8") + "\n"
+    return f'#include "{path}"\n' if path.endswith(".h") else Path(path).read_text(encoding="utf-8") + "\n"
 
 
-def in_sources(output: str, joined: str, names: list[str]) -> str:
+def in_sources(output: str, joined: str, texts: dict[str, str]) -> str:
     """Replaces each line number of the joined text by its source and the number there."""
-    places = [f"{os.path.join(ROOT, name)}:{line + 1}:" for name in names for line in range(text_of(name).count("\n"))]
+    places = [f"{path}:{line + 1}:" for path, text in texts.items() for line in range(text.count("\n"))]
     return re.sub(rf"{re.escape(joined)}:(\d+):", lambda match: places[min(int(match[1]), len(places)) - 1], output)
 
 
@@ -86,13 +85,14 @@ def examine(program: str, names: list[str], command: Command, cache: Path) -> Re
         if kept.digest == digest_of(command, kept.inputs):
             return kept
     paths = [os.path.join(ROOT, name) for name in names]
+    texts = {path: text_of(path) for path in paths}
     folders = [f"-iquote{folder}" for folder in sorted({os.path.dirname(path) for path in paths})]
     with tempfile.NamedTemporaryFile("w", suffix=".cc", encoding="utf-8") as joined:
-        print(*map(text_of, names), sep="", end="", file=joined, flush=True)
+        print(*texts.values(), sep="", end="", file=joined, flush=True)
         done = subprocess.run([program, "--quiet", f"--config-file={CONFIG}", "--header-filter=.*", "--warnings-as-errors=-*",
                                joined.name, "--", *command.words[1:], *folders, *MORE_FLAGS, *SHALLOW],
                               cwd=command.folder, capture_output=True, text=True, errors="replace", check=False)
-    output = in_sources(done.stdout, joined.name, names) if not names[0].endswith(".h") else done.stdout
+    output = in_sources(done.stdout, joined.name, texts)
     included = {os.path.normpath(os.path.join(command.folder, each)) for each in INCLUDED.findall(done.stderr)}
     inputs = sorted({program, CONFIG, __file__, *paths, *included})
     if done.returncode != 0:

@@ -16,7 +16,7 @@ function(unit_tests program)
       goakt_doctest(NAME unit.${name}.privileged SLOW ${options} FILTER --test-suite=privileged)
       list(APPEND options FILTER --test-suite-exclude=privileged)
     elseif(folder STREQUAL testkit)
-      # These take as long as the rest, and with a sanitizer the sum would run alone at the end.
+      # With a sanitizer, one test for the whole folder would run alone at the end.
       goakt_doctest(NAME unit.testkit.trees TIMEOUT 600 ${options} FILTER --test-case=trees:*)
       list(APPEND options FILTER --test-case-exclude=trees:*)
     endif()
