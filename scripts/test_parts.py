@@ -47,9 +47,8 @@ class Budget(NamedTuple):
 BUDGETS = [
     Budget("scripts/demo --once", {"demo"}, 5.5),
     Budget("scripts/test after the demo", {"default"}, 6),
-    # CI should take 45 and 25 minutes, but does not. These two keep it from growing further.
-    Budget(".ci/run", {"demo", "default", "ci"}, 52),
-    Budget(".ci/run with a warm compiler cache", {"demo", "default", "ci"}, 30, compiles=False),
+    Budget(".ci/run", {"demo", "default", "ci"}, 45),
+    Budget(".ci/run with a warm compiler cache", {"demo", "default", "ci"}, 25, compiles=False),
 ]
 
 

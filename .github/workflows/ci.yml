@@ -19,3 +19,8 @@ jobs:
     with:
       command: .ci/run
       timeout-minutes: 90
+  asan:
+    uses: ./.github/workflows/test.yml
+    with:
+      command: scripts/test asan
+      timeout-minutes: 90
