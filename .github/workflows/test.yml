@@ -52,7 +52,7 @@ jobs:
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: reports-${{ inputs.image == 'debian:12' && '12' || '13' }}
+          name: reports-${{ job.container.id }}
           path: |
             build/reports/*.log
             build/reports/*.xml
