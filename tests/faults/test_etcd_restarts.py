@@ -15,7 +15,7 @@ import pytest
 from faults.runs import announce, keeping_evidence, seed_of
 from support.admin import request
 from support.cluster import Cluster
-from support.etcd import ACTORS, AS_ROOT, ROOT, start_etcd_members
+from support.etcd import ACTORS, AS_ROOT, PATIENT, ROOT, start_etcd_members
 from support.findings import check_says_healthy
 from support.waiting import DEADLINE, eventually
 
@@ -64,7 +64,7 @@ class Run:
 
     def compact(self):
         revision = json.loads(self.ctl("put", "other", "x"))["header"]["revision"]
-        assert self.members[0].succeeds(ROOT, "compact", "--physical", str(revision)), "compact"
+        assert self.members[0].succeeds(ROOT, *PATIENT, "compact", "--physical", str(revision)), "compact"
 
     def compact_and_restart(self):
         self.compact()

@@ -15,6 +15,8 @@ RECORDS = "goakt.registry/goakt/goaktd.records"
 SHORT_LEASE = "--cluster.etcd.ttl=5s"
 # The user of enable_authentication(), for etcdctl and for nodes.
 ROOT, AS_ROOT = "--user=root:root", ("--etcd.username=root", "--etcd.password=root")
+# A busy etcd takes longer to hash a password than etcdctl waits by default.
+PATIENT = ("--dial-timeout=20s", "--command-timeout=20s")
 
 
 class Etcd(Server):
@@ -51,7 +53,7 @@ class Etcd(Server):
 
     def revoke_tokens(self):
         """Sets the password of root again."""
-        assert self.succeeds(ROOT, "user", "passwd", "root", "--interactive=false", stdin="root\n"), "the password"
+        assert self.succeeds(ROOT, *PATIENT, "user", "passwd", "root", "--interactive=false", stdin="root\n"), "the password"
 
     def lose_data(self):
         self.stop()

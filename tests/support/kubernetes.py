@@ -3,6 +3,7 @@ import copy
 import json
 import shutil
 import ssl
+import subprocess
 import urllib.request
 
 from support import mounts
@@ -36,6 +37,9 @@ class KubeServer(Server):
                    "--tls-cert-file=server.pem", "--tls-private-key-file=server.key", "--token-auth-file=users",
                    "--authorization-mode=RBAC", "--service-account-issuer=tests", "--service-account-key-file=tokens.pem",
                    "--service-account-signing-key-file=tokens.key", "--disable-admission-plugins=ServiceAccount", *flags]
+        # Old servers also listen on port 8080, and new ones refuse this flag.
+        if b"--insecure-port" in subprocess.check_output(["kube-apiserver", "--help"]):
+            command.append("--insecure-port=0")
         super().__init__(command, self.folder / "kube-apiserver.log", cwd=self.folder)
 
     def __enter__(self):
