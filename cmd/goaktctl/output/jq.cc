@@ -1,9 +1,13 @@
 #include "output/jq.h"
 
 #include "goakt/base/formats/utf8.h"
+#include "goakt/base/text.h"
 
 #include <algorithm>
+#include <charconv>
 #include <map>
+#include <optional>
+#include <set>
 
 extern "C" {
 #include <jq.h>
@@ -24,62 +28,69 @@ std::string text_of(jv value) {
   return text;
 }
 
+// The result is never empty, because that would mean success.
 std::string short_text(jv value) {
   std::string text = text_of(value);
+  if (text.empty()) return "the jq expression has failed without a message";
   if (text.size() <= kMaxErrorLength) return text;
   return goakt::repaired_utf8(text, kMaxErrorLength) + "...";
 }
 
-// Calls `visit` with each number of a JSON text, as a part of that text.
-void for_each_number(std::string_view json, const std::function<void(std::string_view)>& visit) {
-  constexpr std::string_view kBeginnings = "\"-0123456789";
-  for (std::size_t at = 0; (at = json.find_first_of(kBeginnings, at)) < json.size(); ++at) {
-    if (json[at] == '"') {
-      for (++at; at < json.size() && json[at] != '"'; ++at)
-        if (json[at] == '\\') ++at;
-      continue;
-    }
-    const std::size_t end = std::min(json.find_first_not_of("+-.0123456789eE", at), json.size());
-    visit(json.substr(at, end - at));
-    at = end;
+// Calls `visit` with each number of a JSON text that jq might round, without its sign, and says
+// whether it is in a string. There, a dot separates numbers unless an exponent follows.
+void for_each_large_number(std::string_view json,
+                           const std::function<void(std::string_view, bool)>& visit) {
+  constexpr std::size_t kSafeDigits = 15;
+  bool is_quoted = false;
+  for (std::size_t at = 0, size = 0; at < json.size(); at += size) {
+    const std::string_view rest = json.substr(at);
+    is_quoted = is_quoted != rest.starts_with('"');
+    size = 1;
+    if (rest.front() == '\\') size = rest[1] == 'u' ? 6 : 2;
+    if (!goakt::is_digit(rest.front())) continue;
+    double ignored = 0;
+    std::string_view number(rest.data(),
+                            std::from_chars(rest.data(), rest.data() + rest.size(), ignored).ptr);
+    if (is_quoted && number.find("e+") == std::string_view::npos)
+      number = number.substr(0, number.find_first_of(".eE"));
+    size = number.size();
+    if (size > kSafeDigits || number.find("e+") != std::string_view::npos) visit(number, is_quoted);
   }
 }
 
 // jq 1.6 rounds integers beyond 2^53, such as many ids. This restores those that a program passes
-// from its input to its results. Later versions keep them by themselves.
+// from its input to its results, also into strings. Later versions keep them by themselves.
 class LargeIntegers {
  public:
   explicit LargeIntegers(std::string_view input) {
-    constexpr std::size_t kSafeDigits = 15;
-    for_each_number(input, [this](std::string_view number) {
-      if (number.size() <= kSafeDigits || number.find_first_of(".eE") != std::string_view::npos)
-        return;
+    for_each_large_number(input, [this](std::string_view number, bool is_quoted) {
+      if (is_quoted) quoted_.insert(number);
+      if (is_quoted || !std::ranges::all_of(number, goakt::is_digit)) return;
       const std::string rounded = text_of(jv_parse(std::string(number).c_str()));
       if (std::string_view& exact = exact_.emplace(rounded, number).first->second; exact != number)
         exact = {};
     });
   }
 
-  // Returns false if the result has a number to which several of the input were rounded.
-  bool restore(std::string& result) const {
-    if (exact_.empty()) return true;
-    std::string restored;
+  // Returns nothing if the JSON text has a number to which several of the input were rounded.
+  std::optional<std::string> restore(std::string_view json) const {
+    std::optional<std::string> restored = "";
     std::size_t copied = 0;
-    bool is_unambiguous = true;
-    for_each_number(result, [&](std::string_view number) {
+    for_each_large_number(json, [&](std::string_view number, bool is_quoted) {
       const auto found = exact_.find(number);
-      if (found == exact_.end()) return;
-      is_unambiguous = is_unambiguous && !found->second.empty();
-      const auto at = static_cast<std::size_t>(number.data() - result.data());
-      restored.append(result, copied, at - copied).append(found->second);
+      if (found == exact_.end() || (is_quoted && quoted_.contains(number))) return;
+      if (found->second.empty()) restored.reset();
+      const auto at = static_cast<std::size_t>(number.data() - json.data());
+      if (restored) restored->append(json.substr(copied, at - copied)).append(found->second);
       copied = at + number.size();
     });
-    result = restored + result.substr(copied);
-    return is_unambiguous;
+    if (restored) restored->append(json.substr(copied));
+    return restored;
   }
 
  private:
   std::map<std::string, std::string_view, std::less<>> exact_;  // by rounded text; empty: several
+  std::set<std::string_view> quoted_;  // Those in the strings of the input were never rounded.
 };
 
 void collect(void* target, jv message) {
@@ -91,8 +102,9 @@ void ignore(void*, jv message) {
   jv_free(message);
 }
 
+// Without a message, this is the end of the inputs instead of an error.
 jv no_input(jq_state*, void*) {
-  return jv_invalid_with_msg(jv_string("no further input"));
+  return jv_invalid();
 }
 
 }  // namespace
@@ -139,13 +151,13 @@ bool Jq::run(std::string_view json, const Sink& sink, std::string& error) {
   for (;;) {
     jv result = jq_next(state_->jq);
     if (jv_is_valid(result)) {
-      const bool is_json = jv_get_kind(result) != JV_KIND_STRING;
-      std::string text = text_of(result);
-      if (is_json && !integers.restore(text)) {
+      const bool is_string = jv_get_kind(result) == JV_KIND_STRING;
+      const auto restored = integers.restore(text_of(jv_dump_string(result, 0)));
+      if (!restored) {
         error = "the installed jq library cannot tell some large integers apart; use -o json";
         return false;
       }
-      sink(text);
+      sink(is_string ? text_of(jv_parse(restored->c_str())) : *restored);
       continue;
     }
     const bool failed = jv_invalid_has_msg(jv_copy(result)) != 0;

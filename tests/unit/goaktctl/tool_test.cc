@@ -121,6 +121,38 @@ TEST_CASE("jq prints large integers exactly, or not at all") {
   CHECK(got == (has_run ? "9007199254740993" : ""));
 }
 
+// Returns the results of a program, or "failed" if it has reported an error.
+std::string filtered(const char* program, std::string_view json) {
+  std::string error;
+  std::string got;
+  const auto jq = Jq::compile(program, error);
+  REQUIRE(jq);
+  const auto take = [&](std::string_view result) { got += result; };
+  const bool has_run = jq->run(json, take, error);
+  CHECK(has_run == error.empty());
+  return has_run ? got : "failed";
+}
+
+TEST_CASE("jq keeps large integers that a program puts into strings") {
+  const char* const json =
+      R"({"a":9007199254740993,"b":-1700000000123456789,"c":100000000000000001})";
+  CHECK(filtered(R"jq("cart-\(.a).\(.a)")jq", json) == "cart-9007199254740993.9007199254740993");
+  CHECK(filtered(R"jq("1.\(.a)\u0001\(.a)")jq", json) ==
+        "1.9007199254740993\1"
+        "9007199254740993");
+  CHECK(filtered("[.b, .c] | @tsv", json) == "-1700000000123456789\t100000000000000001");
+  CHECK(filtered("{id: (.a | tostring)}", json) == R"({"id":"9007199254740993"})");
+  const std::string one =
+      filtered(".a | tostring", R"({"a":9007199254740993,"b":9007199254740992})");
+  CHECK((one == "9007199254740993" || one == "failed"));
+}
+
+TEST_CASE("jq has no further inputs, and an error without a message is an error") {
+  CHECK(filtered("[., inputs]", "1") == "[1]");
+  CHECK(filtered("error(.)", R"("")") == "failed");
+  CHECK(filtered("halt_error", R"("")") == "failed");
+}
+
 TEST_CASE("the Prometheus text format is parsed into samples with type, labels and value") {
   const auto samples = read_metrics(
       "# HELP goakt_actors Actors by kind.\n# TYPE goakt_actors gauge\n"
