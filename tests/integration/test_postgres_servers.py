@@ -11,7 +11,7 @@ import pytest
 from support import build, stores
 from support.admin import request
 from support.api import REQUEST_TIMEOUT_MS
-from support.certificates import make_loopback_certificate
+from support.certificates import make_certificate, make_loopback_certificate, openssl
 from support.findings import check_says
 from support.node import Node, run_goaktd
 from support.postgres import Postgres
@@ -33,8 +33,8 @@ def add(node):
     return ask(node, "durable.counter/a", "durable.Add", amount=1)[1].get("message", {}).get("value")
 
 
-def init(folder, url):
-    return run_goaktd("state", "init", f"--data.dir={folder}/installer", f"--database={url}", f"--state.timeout={DEADLINE // 2}s")
+def init(folder, url, **process):
+    return run_goaktd("state", "init", f"--data.dir={folder}/installer", f"--database={url}", f"--state.timeout={DEADLINE // 2}s", **process)
 
 
 class TlsProxy(PostgresProxy):
@@ -123,16 +123,55 @@ def test_backslashes_may_be_escapes(folder):
         becomes(found, ["parcel/b", "parcel/a"])
 
 
-def test_a_migration_keeps_each_time_to_live_if_backslashes_are_escapes(folder):
+@pytest.mark.parametrize("setting", ["standard_conforming_strings = off", "exit_on_error = on", "plpgsql.extra_errors = 'all'"])
+def test_a_migration_keeps_each_time_to_live_with_an_unusual_setting(folder, setting):
     with Postgres(folder) as database:
         stores.restore_postgres(stores.STORES / "3.1.0/postgres.sql", database)
         database.sql(
             "INSERT INTO goakt.messages (id, name, due, schedule) VALUES ('cart/1', '.expiry', '2200-01-01', '60000')",
-            "ALTER DATABASE postgres SET standard_conforming_strings = off",
+            f"ALTER DATABASE postgres SET {setting}",
         )
         with Node(folder / "node", f"--database={database.url}", *stores.plugin_flags("3.1.0")) as node:
             node.said("goaktd ready")
         assert database.sql("SELECT time_to_live_ms FROM goakt.messages WHERE id = 'cart/1'") == "60000"
+
+
+def test_the_functions_of_the_store_pass_the_extra_checks_of_plpgsql(folder):
+    with Postgres(folder, "plpgsql.extra_errors=all") as database, node_on(folder, database.url, f"--state.timeout={DEADLINE}s") as node:
+        node.said("goaktd ready")
+        assert add(node) == 1
+        database.sql(
+            "INSERT INTO goakt.replies (id, key, body, expires) VALUES ('k/1', 'first', '', '2200-01-01')",
+            "INSERT INTO goakt.actors (id, type, stamp) VALUES ('k/1', 't', 'a'), ('k/2', 't', 'b')",
+        )
+        caller = "(SELECT ARRAY[store::text, '', layout::text] FROM goakt.meta)"
+        assert database.sql(f"SELECT name FROM goakt.read_actors({caller}, ARRAY['k/1'], 9, 9, 9, 9, 999) WHERE part = 'key'") == "first"
+        # Both stamps lack the field.
+        query = f"goakt.query_index({caller}, '(k,c,,,f,f,,,,)', '{{}}', 'count', '(9,999,9,9999)')"
+        assert database.sql(f"SELECT incomplete_stamp FROM {query}") == "a"
+
+
+def test_an_encrypted_key_is_opened_with_sslpassword_and_never_with_a_prompt(folder):
+    certificate, key = make_certificate(folder, "client")
+    encrypted = folder / "encrypted.key"
+    openssl("pkey", "-in", key, "-aes128", "-passout", "pass:secret", "-out", encrypted)
+    encrypted.chmod(0o600)
+    reading, writing = os.pipe()
+    with Postgres(folder, tls=True) as database, open(reading, "rb") as silent, open(writing, "wb"):
+        url = f"{database.url}?sslmode=require&sslcert={certificate}&sslkey={encrypted}"
+        refused = init(folder, url, stdin=silent, start_new_session=True)
+        assert refused.returncode == 69 and "encrypted.key" in refused.stderr and "pass phrase" not in refused.stderr, refused.stderr
+        assert init(folder, f"{url}&sslpassword=secret").returncode == 0
+
+
+def test_commits_that_wait_for_the_standby_are_found_although_the_server_shows_no_statements(folder):
+    with Postgres(folder, "track_activities=off") as database, node_on(folder, database.url, "--state.timeout=3s") as node:
+        node.said("goaktd ready")
+        eventually("a commit", lambda: add(node))
+        database.configure("synchronous_standby_names", "missing")
+        call = {"type": "durable.Add", "message": {"amount": 1}, "timeoutMs": 500}
+        request(node, "POST", "/v1/grains/durable.counter/a/ask", call)
+        check_says(node, {"state-store": "commits wait for the synchronous standby 'missing'"})
 
 
 def test_a_policy_that_hides_rows_is_an_outage_and_no_loss(folder):

@@ -22,6 +22,7 @@
 #include <cstdint>
 #include <cstdlib>
 #include <libpq-fe.h>
+#include <mutex>
 #include <poll.h>
 #include <thread>
 #include <utility>
@@ -83,7 +84,16 @@ Result<T> read_options_until(TimePoint deadline, std::function<T()> read) {
   return found->wait();
 }
 
+// Without a hook, OpenSSL asks for the password of an encrypted key on the terminal or the input,
+// and no deadline ends that. The hook of libpq answers with `sslpassword`, or refuses.
+void forbid_password_prompts() {
+  if (PQgetSSLKeyPassHook_OpenSSL() == nullptr)
+    PQsetSSLKeyPassHook_OpenSSL(&PQdefaultSSLKeyPassHook_OpenSSL);
+}
+
 PGconn* start_connection(const Target& target) {
+  static std::once_flag once;
+  std::call_once(once, &forbid_password_prompts);
   // A session may be unused for hours, and firewalls forget silent ones. Later keywords prevail.
   std::vector<const char*> keywords{"keepalives_idle"}, values{"60"};
   for (const auto& [keyword, value] : target) {
@@ -229,9 +239,7 @@ void Session::Finish::operator()(pg_conn* connection) const {
 }
 
 Session::Session(Handle handle, std::string name)
-    : name_(std::move(name)),
-      label_("/* " + std::to_string(Rng::entropy()) + " */ "),
-      handle_(std::move(handle)) {
+    : name_(std::move(name)), handle_(std::move(handle)) {
   PQsetNoticeReceiver(handle_.get(), &note, this);
 }
 
@@ -265,6 +273,8 @@ Result<std::unique_ptr<Session>> Session::open(const Target& target, TimeLimit l
   if (step != PGRES_POLLING_OK || PQsetnonblocking(connection, 1) != 0 ||
       PQenterPipelineMode(connection) == 0)
     return session->failure(ErrorCode::state_unavailable, PQerrorMessage(connection));
+  session->label_ = "/* " + std::to_string(session->greeting_process()) + " " +
+                    std::to_string(Rng::entropy()) + " */ ";
   return session;
 }
 

@@ -86,8 +86,8 @@ class Session {
   // text. It can quote the state of an actor.
   std::string take_warning() { return std::exchange(warning_, {}); }
 
-  // The comment with which all its statements begin. Unlike a process id, it finds them in
-  // pg_stat_activity even behind a pooler.
+  // The comment with which all its statements begin: greeting_process() and a random number. Unlike
+  // a process id alone, it finds them in pg_stat_activity even behind a pooler.
   const std::string& label() const { return label_; }
 
   // As the Store has found it when it opened the session.
@@ -134,7 +134,7 @@ class Session {
   tl::unexpected<Error> close(ErrorCode code, std::string_view reason);
 
   const std::string name_;  // of the server, for errors
-  const std::string label_;
+  std::string label_;
   ServerIdentity server_;
   bool prepares_ = false;
   Names prepared_;                           // by their SQL, which is one of a few constants

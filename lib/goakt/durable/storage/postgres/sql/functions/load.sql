@@ -53,6 +53,7 @@ DECLARE
   actor text;
   stored record;
   fronts queue_fronts;
+  one_key text;
   loaded loaded_part;
   has_messages bool;
   has_due bool;
@@ -78,9 +79,9 @@ BEGIN
       END IF;
     END IF;
 
-    FOR loaded IN SELECT 'key', key FROM some_keys(actor, most_keys) keys (key) LOOP
-      RETURN NEXT loaded;
-      most_bytes := most_bytes - row_overhead - length(loaded.name);
+    FOR one_key IN SELECT * FROM some_keys(actor, most_keys) LOOP
+      RETURN NEXT ('key', one_key, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL)::loaded_part;
+      most_bytes := most_bytes - row_overhead - length(one_key);
     END LOOP;
     CONTINUE WHEN NOT has_messages;
 

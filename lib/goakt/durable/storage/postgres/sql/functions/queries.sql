@@ -203,7 +203,7 @@ BEGIN
   FOR place IN 1..cardinality(equalities) LOOP
     fields := fields || equalities[place].field;
   END LOOP;
-  SELECT stale_stamp INTO incomplete_stamp FROM stale_stamps(scope.kind, fields, is_exact => false);
+  SELECT stale_stamp INTO incomplete_stamp FROM stale_stamps(scope.kind, fields, is_exact => false) LIMIT 1;
   IF FOUND THEN
     RETURN NEXT;
   ELSIF output = 'count' THEN

@@ -1,6 +1,7 @@
 -- Tells a node what has become of its sessions whose statements have timed out. Each statement
 -- begins with the label of its session. One that waits for its client does not count as running,
--- because it ends only if the node closes the connection.
+-- because it ends only if the node closes the connection. With track_activities = off, the server shows no
+-- statements, so the process id in the label must do.
 --
 -- A session that has this process to itself gets the isolation level once; see Session::send_all().
 CREATE FUNCTION inspect_sessions(caller text[], labels text[], greeting_process bigint)
@@ -14,6 +15,7 @@ BEGIN
     SELECT wanted, backend.pid IS NOT NULL, (backend.wait_event = 'SyncRep') IS TRUE,
       current_setting('synchronous_standby_names'), pg_backend_pid()
     FROM unnest(labels) wanted
-    LEFT JOIN pg_stat_activity backend ON starts_with(backend.query, wanted)
-      AND backend.state = 'active' AND backend.wait_event_type IS DISTINCT FROM 'Client';
+    LEFT JOIN pg_stat_activity backend ON backend.wait_event_type IS DISTINCT FROM 'Client' AND CASE backend.state
+      WHEN 'active' THEN starts_with(backend.query, wanted)
+      WHEN 'disabled' THEN split_part(wanted, ' ', 2) = backend.pid::text END;
 END $$ LANGUAGE plpgsql;

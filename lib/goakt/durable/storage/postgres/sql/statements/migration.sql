@@ -11,6 +11,7 @@ DO $$ BEGIN
   SET LOCAL check_function_bodies = off;  -- A function may call one of a later file.
   SET LOCAL standard_conforming_strings = on;  -- Regular expressions have backslashes.
   SET LOCAL row_security = off;  -- A policy must not keep a row from being migrated.
+  SET LOCAL exit_on_error = off;  -- It also ends the session for an error that a script catches.
   SET LOCAL lock_timeout = 0;
   SET LOCAL statement_timeout = 0;
   IF current_setting('transaction_timeout', true) IS NOT NULL THEN SET LOCAL transaction_timeout = 0; END IF;
