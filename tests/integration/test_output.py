@@ -128,6 +128,7 @@ def make_objects(node):
     node.ctl("spawn", "a", "--kind", "demo.echo")
     node.ctl("spawn", "b", "--kind", "demo.counter", "--parent", "a")
     node.ctl("schedule", "create", "a", "--ref", "nightly", "--cron", "0 0 3 * * *", "--string", "x")
+    node.ctl("schedule", "create", "a", "--ref", "hourly", "--every", "1h", "--string", "x")
     node.ctl("send", "a/b", "--int", str(2**62), "--count", "2")  # The second one overflows.
     letters = eventually("a dead letter", lambda: objects(node.ctl("deadletter", "list", "-o", "json")))
     node.ctl("deadletter", "replay", letters[0]["id"])

@@ -188,6 +188,8 @@ std::string cell_of(const Field& field, const Json& thing, Now now) {
   switch (field.type) {
     case FieldType::seconds:
       return number ? short_duration(*number) : "-";
+    case FieldType::milliseconds:
+      return number ? short_duration(*number / 1e3) : "-";
     case FieldType::time:
       return distance(*value, now, field.header != "NEXT" && field.header != "WHEN");
     case FieldType::list:

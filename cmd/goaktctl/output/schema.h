@@ -23,6 +23,7 @@ enum class FieldType : std::uint8_t {
   state,
   number,
   seconds,
+  milliseconds,
   time,
   switched,
   list,
