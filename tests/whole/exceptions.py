@@ -24,8 +24,6 @@ class Excuse:
 
 
 DURABLE = (*SHARED, "FLOW")
-# The probes of these features need a spawned actor.
-SPAWNED = ("ACTOR", "SINGLETON", "TOPIC", "STREAM", "FLOW", "REPLICATED_DATA")
 LOSSES = ("kill", "power-off", "freeze", "partition", "majority-lost")
 FAILOVERS = (*LOSSES, "majority-replaced", "etcd-cut")
 FULL_STOPS = ("long-outage", "full-restart", "restore")
@@ -44,16 +42,15 @@ EXCUSES = (
     Excuse(Effect.WAITS, ("partition",), FEATURES,
            "A node that reaches etcd keeps its actors, although the other nodes cannot call them.", ("etcd",)),
     Excuse(Effect.WAITS, ("majority-lost",), FEATURES, "One node of three lacks the quorum of two.", ("map", "etcd")),
-    Excuse(Effect.ENDS, FULL_STOPS, (*SPAWNED, "EAGER_GRAIN"),
-           "The map is in the memory of the nodes, so it forgets eager grains and spawned actors that are not stored, "
-           "also if two events together stop all nodes. "
+    Excuse(Effect.ENDS, FULL_STOPS, ("EAGER_GRAIN",),
+           "The map is in the memory of the nodes, so it forgets eager grains, also if two events together stop all nodes. "
            "[Start them with the node](../operate/cluster.md#actors-that-start-with-the-node).", ("anchored", "map")),
-    Excuse(Effect.ENDS, ("majority-replaced",), (*SPAWNED, "EAGER_GRAIN"),
+    Excuse(Effect.ENDS, ("majority-replaced",), ("EAGER_GRAIN",),
            "Only if the third node fails or stops as well, so that no copy of the map remains.", ("anchored",),
            together_with=LOSSES + SHUTDOWNS),
-    Excuse(Effect.ENDS, ("etcd-wiped",), (*SPAWNED, "EAGER_GRAIN"),
-           "If etcd is wiped, and a node fails or stops before it has registered its spawned actors and eager grains again, "
-           "the application must start those that are not stored.", ("etcd",), together_with=FAILOVERS + FULL_STOPS + SHUTDOWNS),
+    Excuse(Effect.ENDS, ("etcd-wiped",), ("EAGER_GRAIN",),
+           "If etcd is wiped, and a node fails or stops before it has registered its eager grains again, "
+           "the application must activate them.", ("etcd",), together_with=FAILOVERS + FULL_STOPS + SHUTDOWNS),
     Excuse(Effect.WAITS, ("datacenter-cut",), SHARED,
            "Commits wait for the synchronous replica, [unless you continue without it](../operate/datacenters.md#continue-without-the-replica).",
            (DATACENTERS,)),
