@@ -167,9 +167,9 @@ class DeclarationsReader {
       return refuse(at + "/kind", "\"" + declared.kind + "\" is not a kind of any member" +
                                       (near.empty() ? "" : "; did you mean " + near + "?"));
     }
-    if (!context_.is_clustered) return;
-    if (lacks(
-            [&](const cluster::Host& host) { return host.can_run(declared.kind, declared.role); }))
+    if (context_.is_clustered && lacks([&](const cluster::Host& host) {
+          return host.can_run(declared.kind, declared.role);
+        }))
       refuse(at + "/role", "needs --force: no member with the kind " + declared.kind +
                                " has the role \"" + declared.role + "\"");
     if (!declared.node.empty() &&

@@ -5,6 +5,7 @@
 #include "goakt/cluster/records/rule_kinds.h"
 #include "goakt/cluster/stored/stored_actors.h"
 #include "goakt/node/declarations/desired_state.h"
+#include "goakt/node/operations/lookup.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/server/admin/resources/declarations_document.h"
 #include "goakt/server/admin/resources/declared_status.h"
@@ -209,6 +210,31 @@ OrProblem<void> check_source(const std::string& source) {
   return {};
 }
 
+// Refuses the new targets of schedules that are neither declared nor running.
+OrProblem<void> check_schedule_targets(const DeclarationsDocument& document,
+                                       const DeclarationsContext& context,
+                                       const records::Snapshot& snapshot,
+                                       const operations::LocalNode& node) {
+  if (context.rules.is_forced || document.rules.schedules.empty()) return {};
+  const cluster::ClusterView view = node.view();
+  const auto wanted = declarations::wanted_actors(document.actors, view, context.is_clustered);
+  std::vector<FieldError> errors;
+  for (const auto& [reference, schedule] : document.rules.schedules) {
+    const std::string& target = schedule.target;
+    const auto old = context.rules.current.schedules.find(reference);
+    if ((old != context.rules.current.schedules.end() && old->second.target == target) ||
+        GrainId::from_text(target) || wanted.actors.contains(target) ||
+        declarations::is_declared(target, snapshot, view, context.is_clustered))
+      continue;
+    const Result<Pid> actor = operations::find_on_any_node(node, target);
+    if (!actor && actor.error().is(ErrorCode::actor_not_found) && errors.size() < kShownRefusals)
+      errors.push_back({document.rule_pointers.at("schedule/" + reference) + "/target",
+                        "needs --force: no actor \"" + target + "\" is declared or runs"});
+  }
+  if (errors.empty()) return {};
+  return problem(ProblemDetails::invalid(std::move(errors)));
+}
+
 OrProblem<SubmittedDocument> read_submission(const Request& request, const Router& here,
                                              const operations::LocalNode& node,
                                              const schema::CurrentTypes& types) {
@@ -229,6 +255,8 @@ OrProblem<SubmittedDocument> read_submission(const Request& request, const Route
   context.rules.is_forced = query_flag(request, "force");
   auto document = read_declarations_document(*json, context);
   if (!document) return problem(std::move(document).error());
+  if (const auto known = check_schedule_targets(*document, context, *snapshot, node); !known)
+    return problem(known.error());
   const bool prunes = query_flag(request, "prune");
   if (prunes && document->actors.empty() && document->rule_pointers.empty() &&
       !context.rules.is_forced)
