@@ -395,20 +395,31 @@ TEST_CASE("trees: a shutdown tries the other members, and then loses only what i
   World world;
   world.children["site"] = {"d0", "d1"};
   world.unreadable = {"site/d1"};
-  bool has_old_member = true;
-  SUBCASE("one can read all snapshots") {}
-  SUBCASE("none can") {
-    has_old_member = false;
+  bool has_old_member = false;
+  bool is_stored = true;
+  SUBCASE("one can read all snapshots") {
+    has_old_member = true;
+  }
+  SUBCASE("none can, so the database keeps them") {}
+  SUBCASE("none can, and the tree is not stored") {
+    is_stored = false;
   }
   const goakt::TestClusterOptions options{
       .node_versions = {{1, {"2", parts(world, true)}}, {2, {"2", parts(world, !has_old_member)}}}};
   TestCluster cluster(1, options, parts(world));
-  spawn(cluster, 0, "site");
+  goakt::SpawnOnOptions how{.node = cluster.address(0)};
+  if (!is_stored) how.actor.passivation = goakt::Passivation::time_based(1h);
+  cluster.node(0).spawn_on("site", "part", how);
+  cluster.advance(1ms);
   for (const char* path : {"site", "site/d0", "site/d1"}) fill(find(cluster, path), 0, 7);
   cluster.stop(0);
+  if (is_stored && !has_old_member) {
+    world.unreadable.clear();
+    cluster.advance(1min);
+  }
   CHECK(count_of(cluster, 1, "site") == 7);
   CHECK(count_of(cluster, 1, "site/d0") == 7);
-  CHECK(count_of(cluster, 1, "site/d1") == (has_old_member ? 7U : 0U));
+  CHECK(count_of(cluster, 1, "site/d1") == (is_stored ? 7U : 0U));
 }
 
 TEST_CASE("trees: timers, schedules and subscriptions move, with the time that remains") {

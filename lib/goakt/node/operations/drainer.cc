@@ -197,11 +197,17 @@ cluster::MoveJob Drainer::job_for(const DrainRequest& request) const {
   const auto take_inventory = [this, request](const cluster::MoveProgress& progress) {
     return deps_.placement.take_inventory(progress.remaining(moving_by_name(request)));
   };
+  const auto may_lose_children = [this, request](const std::string& name) {
+    if (!request.is_forced || request.limits.accepted != AcceptedLosses::all) return false;
+    // If the tree stays on a node that stops, the database keeps its snapshots.
+    const Pid actor = request.leaves ? LocalActors(deps_.system).find({}, name) : Pid();
+    return !actor || !cluster::StoredActors::of(deps_.system).saves_snapshots(actor);
+  };
   return {.wishes = {std::move(wish)},
           .take_inventory = take_inventory,
           .limits = request.limits,
           .is_drain = true,
-          .may_lose_children = request.is_forced && request.limits.accepted == AcceptedLosses::all};
+          .may_lose_children = may_lose_children};
 }
 
 std::vector<cluster::PlacedActor> Drainer::moving_by_name(const DrainRequest& request) const {
@@ -298,7 +304,15 @@ coro::Task<Status> Drainer::drain(Operation& operation, const DrainRequest& requ
   const auto finish = [&] {
     return deliver_tells(operation, deps_, time_after(began, request.limits.deadline), tells);
   };
-  auto moving = run_moves(operation, deps_.placement, std::move(job), {has_left, finish, &losses});
+  const auto stored_instead = [this] {
+    const cluster::ClusterView view = deps_.view.get();
+    const bool do_all_stop =
+        is_shutting_down_ && std::ranges::none_of(view.peers(), cluster::is_in_service);
+    return do_all_stop ? cluster::StoredActors::of(deps_.system).names()
+                       : std::unordered_set<std::string>();
+  };
+  auto moving = run_moves(operation, deps_.placement, std::move(job),
+                          {has_left, finish, &losses, stored_instead});
   Status ended = co_await moving;
   const unsigned attempts = request.is_forced ? 1 : cluster::MoveProgress::kAttempts;
   co_await await_eager_grains(operation, deps_, attempts,

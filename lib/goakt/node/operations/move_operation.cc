@@ -145,6 +145,16 @@ coro::Task<Status> await_relocation(Operation& operation,
   co_return Status();
 }
 
+void excuse_stored(std::vector<MoveOutcome>& outcomes,
+                   const std::unordered_set<std::string>& stored) {
+  for (auto& [kind, move, losses_if_gone] : outcomes) {
+    if (kind != MoveOutcome::Kind::failed || !stored.contains(move.name)) continue;
+    kind = MoveOutcome::Kind::stayed;
+    move.stay = cluster::StayReason::no_target;
+    move.reason = "all members stop, so it is stored in the database";
+  }
+}
+
 void report_outcomes(Operation& operation, const cluster::PlacementService& placement,
                      std::vector<MoveOutcome> outcomes) {
   std::ranges::stable_sort(outcomes, {}, &MoveOutcome::kind);
@@ -258,6 +268,7 @@ coro::Task<Status> run_moves(Operation& operation, cluster::PlacementService& pl
   // A drain counts its grains itself, and the result of a move has no such count.
   const std::uint64_t moved_by_name =
       status.type == "placement.rebalance" ? count_moved_grains(outcomes) : 0;
+  if (ending.stored_instead) excuse_stored(outcomes, ending.stored_instead());
   report_outcomes(operation, placement, std::move(outcomes));
   report_transfers(operation, placement, execution.grains, moved_by_name);
   if (ended && ending.finish && operation.status().failed == 0) ended = co_await ending.finish();

@@ -8,6 +8,7 @@
 
 #include <functional>
 #include <string>
+#include <unordered_set>
 
 namespace goakt::operations {
 
@@ -21,6 +22,8 @@ struct MoveEnding {
   std::function<coro::Task<Status>()> finish = {};
   // If set, it has the losses of earlier steps, and gets those of the moves too.
   cluster::LossReport* losses = nullptr;
+  // Returns the actors whose failed moves do not count, because they are going to be stored.
+  std::function<std::unordered_set<std::string>()> stored_instead = {};
 };
 
 // Executes the job as the work of an operation. In every case, the result of the operation names

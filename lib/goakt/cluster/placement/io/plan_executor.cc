@@ -204,7 +204,8 @@ class PlanExecutor {
     for (MoveBatch batch : batches) {
       if (stop_.stop_requested()) break;
       for (const std::string& name : batch.names)
-        if (job_.may_lose_children && progress_.is_last_resort(name))
+        if (job_.may_lose_children && progress_.is_last_resort(name) &&
+            job_.may_lose_children(name))
           batch.may_lose_children.insert(name);
       GOAKT_CO_CHECK(check_deadline());
       const Duration left = std::chrono::ceil<std::chrono::milliseconds>(deadline_ - strand_.now());

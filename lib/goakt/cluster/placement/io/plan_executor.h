@@ -70,8 +70,8 @@ struct MoveJob {
   std::function<coro::Task<Status>(std::uint64_t moves)> may_move = {};
   // See forecast_losses().
   bool is_drain = false;
-  // As a last resort, a tree moves without the children that the target cannot start.
-  bool may_lose_children = false;
+  // Returns true if, as a last resort, that tree moves without what the target cannot start.
+  std::function<bool(const std::string& name)> may_lose_children = {};
   // Replaces the rules of the PlacementService, as for a dry run.
   std::shared_ptr<const PlacementRules> proposed_rules = {};
   // If it is set, the job carries out the starts of one plan, and counts no attempts. Only the
