@@ -1,9 +1,9 @@
 """The cluster runs what was declared through the admin API or in the setting `actors`."""
 
 import concurrent.futures
+import contextlib
 import json
 import pathlib
-import time
 
 import pytest
 
@@ -202,6 +202,19 @@ def test_bad_input_is_refused_with_its_path_and_changes_nothing(folder):
         assert [one["name"] for one in status(node)["items"]] == ["listed", "theirs"]
 
 
+def test_a_single_node_refuses_an_unknown_node_and_an_unknown_target(folder):
+    def tick(target):
+        return [{"name": "tick", "target": target, "every": "1h", **ONE}]
+
+    with Node(folder, DEMO) as node:
+        node.ready().ctl("spawn", "spawned", "--kind", "demo.counter")
+        assert list(refused(put(node, echo("a", node="n9")))) == ["/actors/0/node"]
+        assert list(refused(put(node, counter("g", count=2), schedules=tick("g")))) == ["/schedules/0/target"]
+        for target in ("g-1", "spawned"):
+            assert diff(node, counter("g", count=2), schedules=tick(target))["differs"]
+        assert diff(node, schedules=tick("later"), query="force=true")["differs"]
+
+
 def test_a_listed_actor_that_has_failed_returns_and_one_that_was_stopped_does_not(folder):
     flags = (
         DEMO,
@@ -248,9 +261,12 @@ def test_an_actor_that_keeps_ending_is_started_with_a_back_off_and_is_a_finding(
         check_says_healthy(node)
 
 
-def wakeups_for_declarations(node):
-    threads = [path.read_text() for path in pathlib.Path(f"/proc/{node.process.pid}/task").glob("*/status")]
-    return [line for text in threads if "goakt-declared" in text for line in text.splitlines() if line.startswith("voluntary")]
+def has_thread_for_declarations(node):
+    for path in pathlib.Path(f"/proc/{node.process.pid}/task").glob("*/comm"):
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            if "goakt-declared" in path.read_text():
+                return True
+    return False
 
 
 @pytest.mark.slow
@@ -274,13 +290,7 @@ def test_a_cluster_places_declared_actors_explains_what_it_cannot_and_then_rests
         assert differences(nodes[2])["gpu"]["state"] == "unplaced"
         assert steps(apply(nodes[1], *actors, query="prune=true")) == [("stop", "gpu", False)]
 
-        readings = {}
-
-        def has_rested():
-            reading = json.dumps([wakeups_for_declarations(node) for node in nodes])
-            return "voluntary" in reading and time.monotonic() - readings.setdefault(reading, time.monotonic()) > 2.5
-
-        eventually("no thread wakes up for the declarations", has_rested)
+        eventually("no thread is left for the declarations", lambda: not any(has_thread_for_declarations(node) for node in nodes))
 
 
 @pytest.mark.slow

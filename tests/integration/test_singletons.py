@@ -32,7 +32,7 @@ def check_singletons(cluster):
 
         # Before a node stops, its singletons continue on the next one.
         first.stop()
-        becomes(lambda: sorted((line["actor"], line["node"]) for line in first.lines("a singleton continues on another node")),
+        becomes(lambda: sorted((line["actor"], line["node"]) for line in first.lines("an actor has been handed over")),
                 [("billing", ids[1]), ("reports", ids[1])], "handed over")
         assert third.ctl("ask", "billing", "--int", "5").strip() == '"5"'
         assert places(third, ["billing", "nightly", "reports"]) == [("billing", ids[1]), ("nightly", ids[2]), ("reports", ids[1])]

@@ -3,12 +3,14 @@
 import concurrent.futures
 import contextlib
 import itertools
+import json
 import signal
 import sqlite3
 import threading
 
 import pytest
 
+from faults.cluster import NOT_DRAINED
 from support import build
 from support.admin import create_actor, post, request
 from support.cluster import Cluster, members
@@ -77,6 +79,8 @@ def test_a_tree_and_a_singleton_return_after_all_nodes_have_stopped(folder):
                 node.ends(0)
         with all_nodes(folder, database) as nodes:
             assert sums(nodes[2], *paths) == [1, 2, 3, 4]
+            operations = json.loads(nodes[0].ctl("op", "list", "-o", "json"))["items"]
+            assert [one for one in operations if one["state"] == "failed"] == []
             assert request(nodes[0], "GET", "/v1/actors/boss")[1]["singleton"]
             eventually("the leader has learnt of the starts", lambda: nodes[0].try_ctl("cluster", "check").returncode == 0)
 
@@ -182,6 +186,57 @@ def test_a_node_starts_although_a_listed_actor_cannot_read_its_snapshot(folder):
             node.stop()
         with start() as node:
             assert sums(node, "listed") == [7]
+
+
+def one_member(folder, database, *flags):
+    """Returns a function that starts the only member of a cluster."""
+    cluster = Cluster(folder, 1, plugin_flag(), "--state.engine=postgres", f"--state.postgres.url={database.url}", *flags)
+
+    def start():
+        (folder / "0/node.log").unlink(missing_ok=True)
+        return cluster.start(0)
+
+    return start
+
+
+def test_a_member_is_ready_only_when_its_stored_actors_are_known(folder):
+    with Postgres(folder) as database:
+        start = one_member(folder, database)
+        with start().ready() as node:
+            create_actor(node, {"name": "site", "kind": "stored.sum"})
+            node.stop()
+        with start().ready() as node:
+            status, reply = post(node, "/v1/actors/site/ask", {"type": "google.protobuf.Int64Value", "message": 0})
+            assert status == 200 or reply["retryable"], reply
+
+
+def test_a_tree_that_starts_during_an_outage_gets_the_snapshots_of_its_children_afterwards(folder):
+    with Postgres(folder) as database:
+        start = one_member(folder, database, "--demo.kinds=true", '--actors={"name": "site", "kind": "demo.echo"}')
+        with start().ready() as node:
+            node.ctl("spawn", "pump", "--parent", "site", "--kind", "stored.sum")
+            add(node, "site/pump", 7)
+            node.stop()
+        database.stop()
+        with start().ready() as node:
+            assert request(node, "GET", "/v1/actors/site")[0] == 200
+            database.start()
+            assert sums(node, "site/pump") == [7]
+
+
+def test_a_shutdown_stores_a_snapshot_that_no_other_member_can_read(folder):
+    with Postgres(folder) as database:
+        cluster = Cluster(folder, 2, plugin_flag(), "--state.engine=postgres", f"--state.postgres.url={database.url}", "--shutdown.linger=1ms")
+        with cluster.start(0) as old, cluster.start(1, environment={"STORED_UNREADABLE": "1"}) as new:
+            cluster.settled()
+            create_actor(old, {"name": "site", "kind": "stored.sum", "node": cluster.id(0)})
+            add(old, "site", 7)
+            old.send(signal.SIGTERM)
+            old.ends(NOT_DRAINED)
+            eventually("the reason", lambda: "unknown format" in new.try_ctl("cluster", "check").stdout)
+            (old.folder / "node.log").unlink()
+            with cluster.start(0) as again:
+                assert sums(again.ready(), "site") == [7]
 
 
 def test_an_unreadable_snapshot_is_kept_until_an_operator_discards_it(folder):

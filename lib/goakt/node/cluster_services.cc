@@ -279,9 +279,11 @@ Status ClusterServices::open(Environment environment, Stages& stages) {
 Status ClusterServices::open_alone(Executor bulk, KeepWaiting keep_waiting, Stages& stages) {
   environment_.bulk = std::move(bulk);
   environment_.keep_waiting = std::move(keep_waiting);
+  loop_ = std::make_shared<cluster::ReconcileLoop>(clock_, environment_.bulk);
   return stages.start(
       {{"records", [this] { return open_records(); }, [this] { records_->close(); }},
-       {"stored actors", [this] { open_stored_actors(); }, [this] { stored().close(); }}});
+       {"stored actors", [this] { open_stored_actors(); }, [this] { stored().close(); }},
+       {"reconcile loop", {}, [this] { loop_->strand()->close(); }}});
 }
 
 Status ClusterServices::start_placement(Stages& stages) {
@@ -352,6 +354,10 @@ void ClusterServices::open_stored_actors() {
     deps.store = environment_.store.get();
     deps.view = view_.get();
     deps.on_request = [this] { relocator_->wake(); };
+    deps.fail_over = [this](const Pid& actor) {
+      const cluster::ClusterView view = view_->get();
+      if (relocator_) relocator_->hand_over(actor, view.self());
+    };
   }
   stored().open(std::move(deps));
 }
@@ -553,7 +559,8 @@ void ClusterServices::relay_events() {
 }
 
 void ClusterServices::start_relocator() {
-  relocator_ = std::make_unique<cluster::RelocationService>(system_, environment_.bulk,
+  loop_ = std::make_shared<cluster::ReconcileLoop>(clock_, environment_.bulk);
+  relocator_ = std::make_unique<cluster::RelocationService>(system_, loop_,
                                                             placement_dependencies(), *placement_);
   view_->on_change([this] { relocator_->wake(); });
 }

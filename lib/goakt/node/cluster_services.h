@@ -36,6 +36,7 @@ struct LeaseStatus;
 struct MembershipEvent;
 class MemberStates;
 class PlacementService;
+class ReconcileLoop;
 class Reconciler;
 class RelocationService;
 class StoredActors;
@@ -170,6 +171,9 @@ class GOAKT_INTERNAL_API ClusterServices {
 
   cluster::StoredActors& stored() const;
 
+  // Null before start_moves() or open_alone().
+  const std::shared_ptr<cluster::ReconcileLoop>& loop() const { return loop_; }
+
   // Null before start_moves().
   cluster::RelocationService* relocator() const { return relocator_.get(); }
 
@@ -232,6 +236,7 @@ class GOAKT_INTERNAL_API ClusterServices {
   std::shared_ptr<records::Records> records_;
   std::shared_ptr<cluster::CurrentRules> rules_;
   std::unique_ptr<cluster::ActorMover> mover_;
+  std::shared_ptr<cluster::ReconcileLoop> loop_;
   std::unique_ptr<cluster::RelocationService> relocator_;
   std::unique_ptr<cluster::Reconciler> reconciler_;
 };

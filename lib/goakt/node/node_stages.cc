@@ -143,7 +143,8 @@ Status Node::start() {
       {"durable work", [this] { start_polling(); }},
       {"replicated data", [this] { crdt::await_data(*system_); }},
       {"first hooks", {}, [this] { return prepare_stop(); }},
-      {"declared actors", {}, [this] { declared_->close(); }},
+      {"declared actors", [this] { declared_->attach(services_->loop()); },
+       [this] { declared_->close(); }},
   });
   lifecycle_->has_started = started.has_value();
   if (started) return {};

@@ -62,8 +62,9 @@ class Deployment final : private wire::RpcClient {
     options.trusts_gossip = true;
     options.activate_grain = [](const GrainId&, const auto& done) { done(Status()); };
     wire::RpcClient& peers = *this;
-    relocator_ = std::make_unique<Relocator>(map_.clock(), executor(), store(), peers, placement_,
-                                             std::move(options));
+    relocator_ =
+        std::make_unique<Relocator>(std::make_shared<ReconcileLoop>(map_.clock(), executor()),
+                                    store(), peers, placement_, std::move(options));
     int claimed = 0;
     for (int grain = 0; grain < grains; ++grain) {
       nodes_.at(1 + grain % 3)

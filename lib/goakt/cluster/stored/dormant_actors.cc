@@ -16,6 +16,9 @@ namespace goakt::cluster {
 
 using storage::StoredRow;
 
+// There may be no coordinator until further members have started.
+constexpr Duration kOfferWait = std::chrono::seconds(10);
+
 // In a new cluster, even the first spawns need not look for their rows.
 coro::Task<> StoredActors::probe() {
   storage::StoredListing any;
@@ -33,6 +36,27 @@ void StoredActors::start() {
 }
 
 // -- In a cluster
+
+void StoredActors::await_offer() {
+  if (is_complete() || deps_.registry == nullptr || !deps_.health()) return;
+  static_cast<void>(await<void>([this] { return poll_offer(); }, kOfferWait));
+}
+
+coro::Task<Status> StoredActors::poll_offer() {
+  const TimePoint deadline = strand_->now() + kOfferWait;
+  const std::string key(kOfferedKey);
+  // Nobody offers the rows of a database that cannot be read, such as a copy.
+  storage::StoredListing any;
+  any.limit = 1;
+  auto listing = table_->list(any);
+  GOAKT_CO_TRY(const std::vector<StoredRow> rows, co_await listing);
+  while (!rows.empty() && !is_complete_ && strand_->now() < deadline) {
+    GOAKT_CO_TRY(const auto marker, co_await deps_.store->get(key));
+    if (marker) break;
+    co_await strand_->sleep(kUnsettledRelocatorInterval);
+  }
+  co_return Status();
+}
 
 std::optional<ActorRecord> StoredActors::offered_record(const StoredRow& row) {
   auto record = ActorRecord::decode(row.record);
@@ -114,20 +138,21 @@ void StoredActors::restore() {
   });
 }
 
+bool StoredActors::set_waiting(const std::string& name, const std::string& reason) {
+  MutexLock lock(mutex_);
+  const bool is_new = waiting_.insert_or_assign(name, reason).second;
+  special_names_ = expected_.size() + waiting_.size();
+  return is_new;
+}
+
 Status StoredActors::restore_page(storage::StoredListing& listing) {
   MutexLock restoring(restore_mutex_);
   GOAKT_TRY(const std::vector<StoredRow> rows,
             await<std::vector<StoredRow>>([&] { return table_->list(listing); }, kStoredTimeout));
   listing.after = rows.size() == listing.limit ? rows.back().name : std::string();
-  const auto set_reason = [this](const std::string& name, const std::string& reason) {
-    MutexLock lock(mutex_);
-    const bool is_new = waiting_.insert_or_assign(name, reason).second;
-    special_names_ = expected_.size() + waiting_.size();
-    return is_new;
-  };
   std::set<std::string> untried;
   const auto on_failed = [&](const std::string& name, const Error& error) {
-    set_reason(name, error.message());
+    set_waiting(name, error.message());
     if (untried.contains(name) && !error.is(ErrorCode::actor_already_exists))
       deps_.log.warn("a stored actor could not be started",
                      {{"actor", name}, {"reason", error.message()}});
@@ -139,7 +164,7 @@ Status StoredActors::restore_page(storage::StoredListing& listing) {
     bool is_known = true;
     strand_->run([&] { is_known = writer_->contains(row.name); });
     if (!record || is_known) continue;
-    if (set_reason(row.name, "it is starting")) untried.insert(row.name);
+    if (set_waiting(row.name, "it is starting")) untried.insert(row.name);
     auto spawn = deps_.make_actor(Descendant{row.name, record->kind, record->options});
     if (!spawn) {
       on_failed(row.name, spawn.error());

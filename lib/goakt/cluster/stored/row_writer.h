@@ -31,7 +31,8 @@ class RowWriter {
     std::function<std::string(const std::string& name)> held_record;
     // Returns false if another actor has taken the name, to which the row belongs now.
     std::function<coro::Task<Result<bool>>(std::string name)> is_abandoned;
-    // Adds to a tree what it must keep of the row that it could not read at its start.
+    // Adds to a tree what it must keep of the row that it could not read at its start, or lets the
+    // tree go.
     std::function<coro::Task<Status>(std::string name)> catch_up;
   };
 

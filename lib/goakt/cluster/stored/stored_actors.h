@@ -60,6 +60,8 @@ class GOAKT_INTERNAL_API StoredActors final : public internal::StoredHooks {
     CurrentView* view = nullptr;
     // Is called when offer_requests() has changed.
     std::function<void()> on_request = {};
+    // Stops a local actor, and starts it as after a failover. May block.
+    std::function<void(const Pid& actor)> fail_over = {};
   };
 
   // If the system lacks that port, the result stores nothing.
@@ -69,6 +71,9 @@ class GOAKT_INTERNAL_API StoredActors final : public internal::StoredHooks {
   // Call it after the start hooks, which may take the places of stored actors. From now on, the
   // others are started. On a standalone node, it blocks until each has had one attempt.
   void start();
+  // Waits for a limited time until the coordinator has registered the stored actors. From then on,
+  // their callers wait or may retry, instead of learning that there is no such actor.
+  void await_offer();
   // The last step before the actors stop. Stops the trees that have snapshots, stores these and
   // all other changes, and closes. Returns the state that it could not store. Blocks.
   LossReport save_and_close(Duration grace);
@@ -144,6 +149,8 @@ class GOAKT_INTERNAL_API StoredActors final : public internal::StoredHooks {
   coro::Task<Result<StoredTable::Row>> find_row(std::string name, bool continues);
   // See RowWriter::Names.
   coro::Task<Status> catch_up(std::string name);
+  // Stops a tree that the writer lets go, and starts it from its row.
+  void start_again(const Pid& actor);
   void spawn_children(const std::vector<Descendant>& children) const;
   void note_members();
   // Returns nothing if this node has not seen that process as a member.
@@ -153,10 +160,13 @@ class GOAKT_INTERNAL_API StoredActors final : public internal::StoredHooks {
   // Returns the record with which any member can start the actor, or nothing if none may.
   static std::optional<ActorRecord> offered_record(const storage::StoredRow& row);
   coro::Task<> probe();
+  coro::Task<Status> poll_offer();
   coro::Task<Result<std::size_t>> offer_rows(std::vector<std::string> live,
                                              std::unordered_set<std::string> registered);
   // For a standalone node. It repeats itself until no actor waits.
   void restore();
+  // Makes the next spawn of that name read its row. Returns false if it was waiting already.
+  bool set_waiting(const std::string& name, const std::string& reason);
   Status restore_page(storage::StoredListing& listing);
 
   // These are set before `is_open_`.

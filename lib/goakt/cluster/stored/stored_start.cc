@@ -72,7 +72,10 @@ class StoredActors::Start final : public internal::StoredStart,
     has_moved_ = arrival != nullptr && !arrival->is_orphan;
     if (!has_moved_) return;
     tree_.children = children_from_outside(arrival->descendants);
-    if (!arrival->is_foreign) keep_checkpoint();
+    if (arrival->is_foreign) return;
+    keep_checkpoint();
+    // It may have started during this outage, so that its row has snapshots which nobody has used.
+    tree_.is_unread = interval_ == Duration::zero() && !stored_.deps_.health();
   }
 
   void on_claimed() override {
@@ -269,13 +272,18 @@ coro::Task<Status> StoredActors::catch_up(std::string name) {
   GOAKT_CO_TRY(const StoredTable::Row row, co_await reading);
   RowWriter::Tree* const tree = writer_->find(name);
   if (tree == nullptr || !std::exchange(tree->is_unread, false) || !row) co_return Status();
-  if (!row->state.empty())
-    deps_.log.warn("a tree has started without its snapshots, because the database was down",
-                   {{"actor", name}});
   const auto record = ActorRecord::decode(row->record);
-  const auto saved = tree_in_row(*row);
-  if (!saved || !record || !names::is_same_type(record->kind, tree->actor.kind()))
+  if (!record || !names::is_same_type(record->kind, tree->actor.kind())) co_return Status();
+  if (!row->state.empty()) {
+    // Only a start can use the snapshots, and the next write of this tree would replace them.
+    deps_.log.warn("a tree starts again with its snapshots, because the database has returned",
+                   {{"actor", name}});
+    if (!is_saving_) start_again(tree->actor);
+    writer_->let_go(name);
     co_return Status();
+  }
+  const auto saved = tree_in_row(*row);
+  if (!saved) co_return Status();
   std::vector<Descendant> missing;
   for (const auto& [path, child] : children_from_outside(saved->descendants))
     if (tree->children.emplace(path, child).second) missing.push_back(child);
@@ -283,6 +291,16 @@ coro::Task<Status> StoredActors::catch_up(std::string name) {
     spawn_children(missing);
   });
   co_return Status();
+}
+
+void StoredActors::start_again(const Pid& actor) {
+  const bool is_standalone = deps_.registry == nullptr;
+  if (is_standalone) set_waiting(actor.name(), "it is starting");
+  RemoteAccess(*deps_.system).tasks().run_in(ThreadPool::placement, [this, actor, is_standalone] {
+    if (!is_standalone) return deps_.fail_over(actor);
+    static_cast<void>(actor.stop_blocking());
+    restore();
+  });
 }
 
 void StoredActors::spawn_children(const std::vector<Descendant>& children) const {

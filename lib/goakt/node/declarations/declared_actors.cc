@@ -3,7 +3,6 @@
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/ports/local_actors.h"
 #include "goakt/base/async/block_on.h"
-#include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/backoff.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/placement/load_query.h"
@@ -25,7 +24,8 @@ namespace {
 
 constexpr std::chrono::milliseconds kFirstDelay{50};
 constexpr Backoff kBackoff{kFirstDelay, std::chrono::seconds(30)};
-// The longest attempt to store the declarations of the configuration, and the pause after it.
+// For how long a start waits to store its configuration's declarations, and the pause after a
+// failure.
 constexpr std::chrono::seconds kStoreDelay{3};
 // An actor that has run for this long is started again as if it had never ended.
 constexpr std::chrono::minutes kSteadyTime{2};
@@ -34,10 +34,6 @@ constexpr unsigned kReportedRestarts = 3;
 // For more names, one list of the registry is cheaper than a read of each.
 constexpr std::size_t kSingleLookups = 64;
 constexpr std::size_t kParallelSpawns = 8;
-
-TimePoint steady_now() {
-  return SystemClock::instance().now();
-}
 
 // Calls `visit` with the key of the entry at `path`, and those of its descendants.
 void for_each_below(const auto& entries, const std::string& path, const auto& visit) {
@@ -94,29 +90,31 @@ std::string reason_for_each_node(const cluster::PlacedActor& actor,
 DeclaredActors::DeclaredActors(const operations::LocalNode& node,
                                const operations::Spawner& spawner, cluster::CurrentView& view,
                                const telemetry::EventLog& events, Logger log)
-    : node_(node), spawner_(spawner), view_(view), events_(events), log_(std::move(log)) {}
-
-DeclaredActors::~DeclaredActors() {
-  thread_.stop();
-}
+    : node_(node),
+      spawner_(spawner),
+      view_(view),
+      events_(events),
+      log_(std::move(log)),
+      pool_("goakt-declared", kParallelSpawns, ThreadRole::application, std::chrono::seconds(1)) {}
 
 void DeclaredActors::open(Declarations configured) {
   configured_ = std::move(configured);
   // An operator may stop one of them as soon as the node is ready.
-  is_configuration_stored_ = declare_configuration().has_value();
-  const Executor post = thread_.executor();
-  post({}, [this] {
+  is_configuration_stored_ =
+      coro::block_on([this] { return declare_configuration(); }, kStoreDelay).has_value();
+  const std::shared_ptr<coro::Strand> strand = loop_->strand();
+  view_.on_change([this, strand] { strand->after({}, [this] { follow_members(); }); });
+  strand->after({}, [this] {
     follow_records();
     // The former process of this node may have had actors, and its end need not have been noticed.
     for (const auto& [path, actor] : wanted_->actors) note_change(path, /*is_responsible=*/true);
-    wake_at(steady_now());
+    loop_->add(input_);
   });
-  view_.on_change([this, post] { post({}, [this] { follow_members(); }); });
   node_.records().follow(
-      [this, post](const records::Snapshot& before, const records::Snapshot& after) {
+      [this, strand](const records::Snapshot& before, const records::Snapshot& after) {
         if (!after.changed_keys(kDeclarations.name, before).empty() ||
             !after.changed_keys(kHolds.name, before).empty())
-          post({}, [this] { follow_records(); });
+          strand->after({}, [this] { follow_records(); });
       });
 }
 
@@ -133,7 +131,7 @@ void DeclaredActors::follow_records() {
       if (declarations_.emplace(key, declared).second) is_configuration_stored_ = false;
     if (!is_configuration_stored_) {
       declarations_ = with_configuration(std::move(declarations_), configured_, view);
-      wake_at(steady_now() + kStoreDelay);
+      wake_in(kStoreDelay);
     }
     const auto before = std::exchange(wanted_, std::make_shared<const Wanted>(wanted_actors(
                                                    declarations_, view, is_clustered())));
@@ -165,13 +163,13 @@ void DeclaredActors::follow_members() {
 // no lock.
 void DeclaredActors::follow_events() {
   const std::shared_ptr<Subscriber> former = std::exchange(subscriber_, nullptr);
-  const auto filter = [this, post = thread_.executor(), wanted = wanted_,
+  const auto filter = [this, strand = loop_->strand(), wanted = wanted_,
                        holds = snapshot_.rows_of(kHolds.name)](const Event& event) {
     const std::string* const address = address_in(event);
     if (address == nullptr) return false;
     const std::string path(exact_name(*address));
     if (has_entry_below(wanted->actors, path) || has_entry_below(holds, path))
-      post({}, [this, path, event] { on_event(path, event); });
+      strand->after({}, [this, path, event] { on_event(path, event); });
     return false;
   };
   if (!declarations_.empty() || !snapshot_.list(kHolds).empty())
@@ -189,7 +187,7 @@ void DeclaredActors::on_event(const std::string& path, const Event& event) {
   note_change(path, /*is_responsible=*/true);
   if (hold_of(snapshot_, path) || wanted_->find(path) == nullptr) return;
   Restarts& restarts = restarts_[path];
-  if (steady_now() - restarts.last > kSteadyTime) restarts.count = 0;
+  if (now() - restarts.last > kSteadyTime) restarts.count = 0;
   Duty& duty = duties_[path];
   duty.is_passivated = std::holds_alternative<ActorPassivated>(event);
   if (duty.is_passivated) return;
@@ -207,76 +205,107 @@ void DeclaredActors::note_change(const std::string& path, bool is_responsible) {
     return;
   // The delay lets a burst of causes share their requests.
   Duty& duty = duties_[path];
-  duty.due = steady_now();
+  duty.due = now();
   duty.attempts = 0;
-  wake_at(duty.due + kFirstDelay);
-}
-
-void DeclaredActors::wake_at(TimePoint time) {
-  if (time >= wakes_at_) return;
-  wakes_at_ = time;
-  thread_.executor()(time - steady_now(), [this, time] {
-    if (wakes_at_ == time) work();
-  });
+  wake_in(kFirstDelay);
 }
 
 // -- The steps
 
-void DeclaredActors::work() {
-  wakes_at_ = TimePoint::max();
-  if (!is_configuration_stored_) {
-    is_configuration_stored_ = declare_configuration().has_value();
-    follow_records();
-  }
-  const TimePoint now = steady_now();
-  std::vector<std::string> paths;
-  for (auto& [path, duty] : duties_) {
-    if (duty.due > now) continue;
-    paths.push_back(path);
-    duty.due = now + kBackoff.after(++duty.attempts);
-  }
-  if (const Status done = paths.empty() ? Status() : reconcile(paths); !done)
-    log_.log(LogLevel::debug, "declared actors wait", done.error());
-
-  std::map<std::string, Trouble> troubles;
+coro::Task<TimePoint> DeclaredActors::step() {
   TimePoint next = TimePoint::max();
-  for (const auto& [path, duty] : duties_) {
+  if (is_closed_) co_return next;
+  coro::Strand& strand = *loop_->strand();
+  if (!is_configuration_stored_ && !std::exchange(is_storing_, true))
+    strand.start(store_configuration());
+  const TimePoint began = now();
+  std::vector<std::string> paths;
+  std::map<std::string, Trouble> troubles;
+  for (auto& [path, duty] : duties_) {
     if (duty.trouble) troubles.emplace_hint(troubles.end(), path, *duty.trouble);
-    next = std::min(next, duty.due);
+    if (duty.is_taken) continue;
+    if (duty.due > began) {
+      next = std::min(next, duty.due);
+      continue;
+    }
+    paths.push_back(path);
+    duty.is_taken = true;
+    duty.due = began + kBackoff.after(++duty.attempts);
   }
   troubles_.set(std::move(troubles));
-  if (!duties_.empty()) wake_at(std::max(next, steady_now() + kFirstDelay));
+  if (!paths.empty()) strand.start(run_pass(std::move(paths)));
+  co_return std::max<TimePoint>(next, began + kFirstDelay);
 }
 
-Status DeclaredActors::declare_configuration() {
+coro::Task<> DeclaredActors::run_pass(std::vector<std::string> paths) {
+  auto reconciling = reconcile(paths);
+  const Status done = co_await reconciling;
+  if (!done) log_.log(LogLevel::debug, "declared actors wait", done.error());
+  for (const std::string& path : paths) duties_.at(path).is_taken = false;
+  wake_in({});
+}
+
+coro::Task<> DeclaredActors::store_configuration() {
+  const Status declared = co_await declare_configuration();
+  // Another member may have removed them again before this coroutine has continued.
+  const records::Snapshot cached = node_.records().cached();
+  is_configuration_stored_ = declared.has_value();
+  for (const auto& entry : configured_)
+    if (!cached.get(kDeclarations, entry.first)) is_configuration_stored_ = false;
+  is_storing_ = false;
+  follow_records();
+}
+
+coro::Task<Status> DeclaredActors::declare_configuration() const {
   const Declarations cached = declarations_in(node_.records().cached());
-  if (configured_.empty() && with_configuration(cached, {}, node_.view()) == cached) return {};
-  const records::Records::Change change = [this](records::Transaction& transaction) {
+  if (configured_.empty() && with_configuration(cached, {}, node_.view()) == cached)
+    co_return Status();
+  auto changing = node_.records().change([this](records::Transaction& transaction) {
     const Declarations before = read_declarations(transaction);
     write_declarations(before, with_configuration(before, configured_, node_.view()), transaction);
     // The start of this node has spawned them again.
     for (const auto& [path, declared] : configured_)
       if (hold_of(transaction.base(), path) == Hold::passivated) transaction.remove(kHolds, path);
-  };
-  GOAKT_CHECK(coro::block_on([&] { return node_.records().change(change); }, kStoreDelay));
-  return {};
+  });
+  GOAKT_CO_CHECK(co_await changing);
+  co_return Status();
 }
 
-Status DeclaredActors::fetch() {
-  GOAKT_CHECK(coro::block_on([&] { return node_.records().fetch(); }));
+coro::Task<Status> DeclaredActors::fetch() {
+  auto fetching = node_.records().fetch();
+  GOAKT_CO_CHECK(co_await fetching);
   follow_records();
-  return {};
+  co_return Status();
 }
 
-Status DeclaredActors::reconcile(const std::vector<std::string>& paths) {
+template <class T>
+coro::Pending<Result<T>> DeclaredActors::in_pool(std::function<Result<T>()> call) {
+  return loop_->strand()->call_posted<T>([this, call = std::move(call)](Callback<T> done) {
+    pool_.submit([call, done = std::move(done)] { done(call()); });
+  });
+}
+
+void DeclaredActors::stop(const Pid& actor) {
+  pool_.submit([actor] { static_cast<void>(actor.stop()); });
+}
+
+coro::Task<Status> DeclaredActors::reconcile(std::vector<std::string>& paths) {
   const storage::Client* const database = state_client(node_.system());
   if (database != nullptr && database->fitness() == storage::Fitness::copy)
-    return fail(ErrorCode::state_unavailable, "the database is a copy");
+    co_return fail(ErrorCode::state_unavailable, "the database is a copy");
   if (const cluster::ClusterView view = node_.view(); !view.has_quorum() || !view.is_settled())
-    return fail(ErrorCode::cluster_quorum, "the members are not settled");
-  GOAKT_CHECK(fetch());
-  hold_passivated(paths);
-  GOAKT_TRY(const Places places, locate(paths));
+    co_return fail(ErrorCode::cluster_quorum, "the members are not settled");
+  GOAKT_CO_CHECK(co_await fetch());
+  auto holding = hold_passivated(paths);
+  co_await holding;
+  auto locating = locate(paths);
+  GOAKT_CO_TRY(const Places places, co_await locating);
+  // A cause that has come meanwhile may be newer than these places, so it gets another pass.
+  std::erase_if(paths, [this](const std::string& path) {
+    Duty& duty = duties_.at(path);
+    duty.is_taken = duty.attempts != 0;
+    return !duty.is_taken;
+  });
   const auto place_of = [&](const std::string& path) {
     const Place own = place_on(node_.system(), path);
     const auto found = own == Place::nowhere ? places.find(path) : places.end();
@@ -289,28 +318,35 @@ Status DeclaredActors::reconcile(const std::vector<std::string>& paths) {
   for (const auto* const list : {&steps.stops, &steps.releases, &steps.starts_here})
     unfinished.insert(list->begin(), list->end());
   for (const cluster::PlacedActor& actor : steps.starts.actors) unfinished.insert(actor.name);
-  for (const std::string& path : paths)
-    if (!unfinished.contains(path)) duties_.erase(path);
+  std::erase_if(paths, [&](const std::string& path) {
+    return !unfinished.contains(path) && duties_.erase(path) != 0;
+  });
+  // The starts below may take long.
+  wake_in(kFirstDelay);
 
   // A retired actor may have been released and started again since the fetch.
   std::vector<Pid> retired;
   retired.reserve(steps.stops.size());
   for (const std::string& path : steps.stops)
     retired.push_back(LocalActors(node_.system()).find(path));
-  if (!retired.empty()) GOAKT_CHECK(fetch());
+  if (!retired.empty()) GOAKT_CO_CHECK(co_await fetch());
   for (std::size_t i = 0; i < retired.size(); ++i)
-    if (hold_of(snapshot_, steps.stops[i]) == Hold::retired) static_cast<void>(retired[i].stop());
+    if (hold_of(snapshot_, steps.stops[i]) == Hold::retired) stop(retired[i]);
 
-  GOAKT_TRY(std::vector<Start> starts, choose_members(std::move(steps.starts)));
+  auto choosing = choose_members(std::move(steps.starts));
+  GOAKT_CO_TRY(std::vector<Start> starts, co_await choosing);
   std::erase_if(starts, [&](const Start& one) { return steps.waiting.contains(one.path); });
   for (std::string& path : steps.starts_here) starts.push_back({std::move(path)});
-  GOAKT_CHECK(start_all(std::move(starts)));
-  return release(steps.releases, seen);
+  auto starting = start_all(std::move(starts));
+  GOAKT_CO_CHECK(co_await starting);
+  auto releasing = release(std::move(steps.releases), seen);
+  co_return co_await releasing;
 }
 
-Result<DeclaredActors::Places> DeclaredActors::locate(const std::vector<std::string>& paths) const {
+coro::Task<Result<DeclaredActors::Places>> DeclaredActors::locate(
+    std::vector<std::string> paths) const {
   Places places;
-  if (!is_clustered()) return places;
+  if (!is_clustered()) co_return std::move(places);
   std::set<std::string> tops;
   for (const std::string& path : paths)
     if (place_on(node_.system(), top_of(path)) == Place::nowhere) tops.insert(top_of(path));
@@ -321,25 +357,27 @@ Result<DeclaredActors::Places> DeclaredActors::locate(const std::vector<std::str
                                           : Place::elsewhere;
   };
   const cluster::PlacementService& placement = node_.registry()->maintenance.placement();
-  if (tops.size() > kSingleLookups) tops = {""};
+  if (tops.size() > kSingleLookups) tops = std::set<std::string>{std::string()};
   for (const std::string& name : tops) {
-    GOAKT_TRY(const auto members, coro::block_on([&] { return placement.locate_actors(name); }));
+    auto locating = placement.locate_actors(name);
+    GOAKT_CO_TRY(const auto members, co_await locating);
     for (const auto& [actor, member] : members) add(actor, member);
   }
-  return places;
+  co_return std::move(places);
 }
 
 // A start would defeat the passivation. If the hold cannot be stored, the actor starts again.
-void DeclaredActors::hold_passivated(const std::vector<std::string>& paths) {
+coro::Task<> DeclaredActors::hold_passivated(std::vector<std::string> paths) {
   std::vector<std::string> passivated;
   for (const std::string& path : paths)
     if (duties_[path].is_passivated) passivated.push_back(path);
-  if (passivated.empty()) return;
+  if (passivated.empty()) co_return;
   const records::Records::Change change = [&](records::Transaction& transaction) {
     for (const std::string& path : passivated)
       if (!transaction.get(kHolds, path)) transaction.put(kHolds, path, Hold::passivated);
   };
-  static_cast<void>(coro::block_on([&] { return node_.records().change(change); }));
+  auto changing = node_.records().change(change);
+  static_cast<void>(co_await changing);
   for (const std::string& path : passivated) duties_[path].is_passivated = false;
   follow_records();
 }
@@ -354,17 +392,24 @@ Status DeclaredActors::forget(const std::string& path) const {
     GOAKT_TRY(const auto waiting, registry.find(path));
     if (waiting) GOAKT_CHECK(registry.remove(*waiting));
     // The record of an absent member stays until its session ends, and a failover would follow.
-    GOAKT_TRY(const Places places, locate(std::vector<std::string>(1, path)));
+    GOAKT_TRY(const Places places,
+              coro::block_on([&] { return locate(std::vector<std::string>(1, path)); }));
     if (places.contains(path)) return fail(ErrorCode::relocation_in_progress);
   }
   return node_.stored().remove(path);
 }
 
-Status DeclaredActors::release(const std::vector<std::string>& paths,
-                               const records::Snapshot& seen) {
-  if (paths.empty()) return {};
+coro::Task<Status> DeclaredActors::release(std::vector<std::string> paths, records::Snapshot seen) {
+  if (paths.empty()) co_return Status();
+  std::vector<coro::Pending<Status>> calls;
+  calls.reserve(paths.size());
+  for (const std::string& path : paths)
+    calls.push_back(in_pool<void>(std::bind_front(&DeclaredActors::forget, this, path)));
   std::vector<Status> forgotten(paths.size());
-  in_parallel(paths.size(), [&](std::size_t i) { forgotten[i] = forget(paths[i]); });
+  for (std::size_t i = 0; i < calls.size(); ++i) {
+    auto& call = calls[i];
+    forgotten[i] = co_await call;
+  }
   const records::Records::Change change = [&](records::Transaction& transaction) {
     for (std::size_t i = 0; i < paths.size(); ++i) {
       // A later hold is that of an actor which has started since.
@@ -373,19 +418,21 @@ Status DeclaredActors::release(const std::vector<std::string>& paths,
         transaction.remove(kHolds, paths[i]);
     }
   };
-  GOAKT_CHECK(coro::block_on([&] { return node_.records().change(change); }));
-  return {};
+  auto changing = node_.records().change(change);
+  GOAKT_CO_CHECK(co_await changing);
+  co_return Status();
 }
 
-Result<std::vector<DeclaredActors::Start>> DeclaredActors::choose_members(
+coro::Task<Result<std::vector<DeclaredActors::Start>>> DeclaredActors::choose_members(
     cluster::Inventory inventory) {
   std::vector<Start> starts;
   if (!is_clustered() || inventory.actors.empty()) {
     for (cluster::PlacedActor& actor : inventory.actors) starts.push_back({std::move(actor.name)});
-    return starts;
+    co_return std::move(starts);
   }
   const cluster::PlacementService& placement = node_.registry()->maintenance.placement();
-  GOAKT_TRY(inventory.hosts, coro::block_on([&] { return placement.query_members(); }));
+  auto querying = placement.query_members();
+  GOAKT_CO_TRY(inventory.hosts, co_await querying);
   for (cluster::PlacedActor& actor : inventory.actors)
     actor.role = required_role(actor.kind, actor.role, node_.kinds());
   const auto rules = placement.rules();
@@ -402,43 +449,50 @@ Result<std::vector<DeclaredActors::Start>> DeclaredActors::choose_members(
       trouble.reset();
     }
   }
-  return starts;
+  co_return std::move(starts);
 }
 
-Status DeclaredActors::start_all(std::vector<Start> starts) {
+coro::Task<Status> DeclaredActors::start_all(std::vector<Start> starts) {
   const std::shared_ptr<const Wanted> wanted = wanted_;
   std::erase_if(starts, [&](const Start& one) { return wanted->find(one.path) == nullptr; });
-  if (starts.empty()) return {};
-  in_parallel(starts.size(), [&](std::size_t i) {
-    starts[i].result = start(starts[i], wanted->actors.at(starts[i].path));
-  });
-  for (const Start& one : starts) {
-    if (const auto known = restarts_.find(one.path); one.result && known != restarts_.end())
-      known->second = {known->second.count + 1, steady_now()};
+  if (starts.empty()) co_return Status();
+  std::vector<coro::Pending<Result<Pid>>> spawns;
+  spawns.reserve(starts.size());
+  for (const Start& one : starts)
+    spawns.push_back(in_pool<Pid>(
+        std::bind_front(&DeclaredActors::start, this, one, wanted->actors.at(one.path))));
+  std::map<std::string, Pid> started;
+  for (std::size_t i = 0; i < starts.size(); ++i) {
+    const std::string& path = starts[i].path;
+    auto& spawn = spawns[i];
+    const Result<Pid> actor = co_await spawn;
+    if (actor) started.emplace(path, *actor);
+    if (const auto known = restarts_.find(path); actor && known != restarts_.end())
+      known->second = {known->second.count + 1, now()};
     // Another member was faster, or the session of the former one has not ended yet.
-    if (one.result || one.result.error().is(ErrorCode::actor_already_exists))
-      duties_[one.path].trouble.reset();
+    if (actor || actor.error().is(ErrorCode::actor_already_exists))
+      duties_[path].trouble.reset();
     else
-      set_trouble(one.path, {false, "its start has failed: " + one.result.error().message()});
+      set_trouble(path, {false, "its start has failed: " + actor.error().message()});
   }
   // An apply or a stop may have come between the plan and the spawn, and have found nothing to
   // stop.
-  Status fetched = fetch();
-  for (const Start& one : starts) {
-    const WantedActor* const actor = wanted_->find(one.path);
-    const Declaration& started = wanted->actors.at(one.path).declared();
-    const bool is_outdated = started.source != kConfiguration &&
-                             (actor == nullptr || !is_same_actor(started, actor->declared()));
-    if (one.result && (is_outdated || hold_of(snapshot_, one.path)))
-      static_cast<void>(one.result->stop());
+  Status fetched = co_await fetch();
+  for (const auto& [path, pid] : started) {
+    const WantedActor* const actor = wanted_->find(path);
+    const Declaration& former = wanted->actors.at(path).declared();
+    const bool is_outdated = former.source != kConfiguration &&
+                             (actor == nullptr || !is_same_actor(former, actor->declared()));
+    if (is_outdated || hold_of(snapshot_, path)) stop(pid);
   }
-  return fetched;
+  co_return std::move(fetched);
 }
 
-Result<Pid> DeclaredActors::start(const Start& step, const WantedActor& actor) const {
-  if (thread_.is_stop_requested()) return fail(ErrorCode::system_shutting_down);
+Result<Pid> DeclaredActors::start(const Start& planned, const WantedActor& actor) const {
+  if (is_closed_) return fail(ErrorCode::system_shutting_down);
   const Declaration& declared = actor.declared();
-  operations::SpawnRequest request{last_name_of(step.path), declared.kind, parent_of(step.path)};
+  operations::SpawnRequest request{last_name_of(planned.path), declared.kind,
+                                   parent_of(planned.path)};
   GOAKT_TRY(request.options, decode_options(declared.options, node_.kinds()));
   if (is_clustered()) {
     request.options.role = required_role(declared.kind, declared.role, node_.kinds());
@@ -452,28 +506,21 @@ Result<Pid> DeclaredActors::start(const Start& step, const WantedActor& actor) c
       if (request.node.empty())
         return fail(ErrorCode::peer_not_found, declared.node + " is not a present member");
     } else if (declared.placement == Placement::local) {
-      request.node = step.member;
+      request.node = planned.member;
     }
   }
   // A member stores all actors, but a standalone node only those that operators have asked for.
   const bool is_from_operator = !is_clustered() && declared.source != kConfiguration;
   const std::shared_ptr<void> expected =
-      is_from_operator ? node_.stored().expect(step.path) : nullptr;
+      is_from_operator ? node_.stored().expect(planned.path) : nullptr;
   return spawner_.spawn(request);
 }
 
 void DeclaredActors::set_trouble(const std::string& path, Trouble trouble) {
   std::optional<Trouble>& known = duties_[path].trouble;
-  if (!known && !thread_.is_stop_requested())
+  if (!known && !is_closed_)
     log_.warn("a declared actor does not run", {{"actor", path}, {"reason", trouble.reason}});
   known = std::move(trouble);
-}
-
-void DeclaredActors::in_parallel(std::size_t count,
-                                 const std::function<void(std::size_t)>& call) const {
-  BlockingPool pool("goakt-declared", kParallelSpawns);
-  for (std::size_t i = 0; i < count; ++i) pool.submit([&call, i] { call(i); });
-  pool.finish();
 }
 
 }  // namespace goakt::declarations

@@ -249,7 +249,10 @@ std::optional<int> start_actors(const Running& running,
       running.manager.starting("waiting for the store", std::chrono::minutes(5));
     });
     started = start_initial_actors(running.node, actors, running.log.logger);
-    if (started) running.node.local().stored().start();
+    if (started) {
+      running.node.local().stored().start();
+      running.node.local().stored().await_offer();
+    }
     done.store(true, std::memory_order_release);
     running.signals.wake();
   });

@@ -64,8 +64,8 @@ struct Leader final : wire::RpcClient {
     const auto post = [this](Duration delay, std::function<void()> task) {
       tasks.emplace(clock.now() + delay, std::move(task));
     };
-    relocator =
-        std::make_unique<Relocator>(clock, post, store, *this, placement, std::move(options));
+    relocator = std::make_unique<Relocator>(std::make_shared<ReconcileLoop>(clock, post), store,
+                                            *this, placement, std::move(options));
   }
 
   void begin(const HostPort& to, std::shared_ptr<wire::AnyCall> open, Duration) override {

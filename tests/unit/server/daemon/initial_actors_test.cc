@@ -1,11 +1,16 @@
 #include "goakt/server/daemon/initial_actors.h"
 
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/base/async/completion.h"
+#include "goakt/cluster/stored/stored_actors.h"
 #include "goakt/node/operations/lookup.h"
 #include "goakt/plugin/plugin.h"
+#include "tests/unit/server/admin/support.h"
 
 #include <doctest/doctest.h>
 
+#include <atomic>
+#include <chrono>
 #include <memory>
 #include <stdexcept>
 #include <string>
@@ -44,6 +49,29 @@ class Prices final : public Dependency {
   }
 };
 
+// Reports the second start of its actor, and holds it until `opened` is finished.
+struct Gate {
+  std::atomic<int> starts{0};
+  Completion<> reached;
+  Completion<> opened;
+};
+
+class Gated final : public Actor {
+ public:
+  explicit Gated(Gate* gate) : gate_(gate) {}
+
+  Status pre_start(Context&) override {
+    if (++gate_->starts != 2) return {};
+    gate_->reached.finish({});
+    return gate_->opened.wait(std::chrono::minutes(2));
+  }
+
+  static constexpr auto handles = handlers();
+
+ private:
+  Gate* gate_;
+};
+
 Kinds test_kinds() {
   Kinds kinds;
   Plugin plugin(kinds, "test");
@@ -53,10 +81,11 @@ Kinds test_kinds() {
   return kinds;
 }
 
-config::Settings settings_with(const std::string& actors) {
-  auto settings = config::Settings::load(
-      {{"remoting.enabled", "false"}, {"system.actor-init-max-retries", "1"}, {"actors", actors}},
-      {});
+config::Settings settings_with(const std::string& actors, config::Settings::KeyValues given = {}) {
+  given.insert(
+      given.end(),
+      {{"remoting.enabled", "false"}, {"system.actor-init-max-retries", "1"}, {"actors", actors}});
+  auto settings = config::Settings::load(given, {});
   if (!settings) FAIL(settings.error().message());
   return *std::move(settings);
 }
@@ -67,8 +96,9 @@ std::string text_of(const Error& error) {
 
 // A node that has started, but not its initial actors.
 struct Started {
-  explicit Started(const std::string& list, Kinds kinds = test_kinds()) {
-    const config::Settings settings = settings_with(list);
+  explicit Started(const std::string& list, Kinds kinds = test_kinds(),
+                   config::Settings::KeyValues more = {}) {
+    const config::Settings settings = settings_with(list, std::move(more));
     actors = read_initial_actors(settings, kinds);
     for (const Error& error : actors.errors) FAIL(error.message());
     auto created = node::Node::create(settings, std::move(kinds));
@@ -112,6 +142,41 @@ TEST_CASE("start hooks run before the actors of the list start, both in order") 
   CHECK(order == "first second");
   CHECK(operations::find_here(started.node->local(), "vault/a/b"));
   CHECK(started.node->system().num_actors() == 3);
+}
+
+TEST_CASE("a slow start of a declared actor delays neither another one nor a stored spawn") {
+  const admin::ScratchFolder folder;
+  const config::Settings::KeyValues database{{"state.engine", "sqlite"},
+                                             {"data.dir", folder / "data"}};
+  {
+    Gate slow;
+    Gate quick;
+    quick.opened.finish({});
+    Kinds kinds = test_kinds();
+    Plugin plugin(kinds, "gates");
+    plugin.actor<Gated>("gates.slow", {}, &slow);
+    plugin.actor<Gated>("gates.quick", {}, &quick);
+    const Started started(
+        R"({"name": "slow", "kind": "gates.slow"}, {"name": "quick", "kind": "gates.quick"})",
+        std::move(kinds), database);
+    REQUIRE(started.start() == "ready");
+    const operations::LocalNode& local = started.node->local();
+    local.stored().start();
+    const auto is_started_again = [&](const std::string& name, Gate& gate) {
+      const Result<Pid> actor = operations::find_here(local, name);
+      return actor && actor->stop_blocking() && gate.reached.wait(std::chrono::minutes(1));
+    };
+    CHECK(is_started_again("slow", slow));
+    CHECK(is_started_again("quick", quick));
+    const std::shared_ptr<void> expected = local.stored().expect("kept");
+    CHECK(started.node->spawner().spawn({"kept", "test.idle"}));
+    CHECK(local.stored().commit("kept"));
+    slow.opened.finish({});
+  }
+  const Started again("", test_kinds(), database);
+  REQUIRE(again.start() == "ready");
+  again.node->local().stored().start();
+  CHECK(operations::find_here(again.node->local(), "kept"));
 }
 
 TEST_CASE("a start hook that fails or throws is reported with the name of its plugin") {

@@ -48,13 +48,13 @@ void ask_to_activate(const RemoteAccess& runtime, const GrainId& id, Callback<vo
 
 }  // namespace
 
-RelocationService::RelocationService(ActorSystem& system, Executor bulk,
+RelocationService::RelocationService(ActorSystem& system, std::shared_ptr<ReconcileLoop> loop,
                                      PlacementDependencies cluster, PlacementService& placement)
     : system_(system),
       clock_(RemoteAccess(system).clock()),
       cluster_(std::move(cluster)),
-      relocator_(std::make_unique<Relocator>(clock_, std::move(bulk), *cluster_.store,
-                                             *cluster_.client, placement, relocator_options())) {}
+      relocator_(std::make_unique<Relocator>(std::move(loop), *cluster_.store, *cluster_.client,
+                                             placement, relocator_options())) {}
 
 RelocationService::~RelocationService() = default;
 
@@ -163,15 +163,13 @@ void RelocationService::hand_over(const Pid& actor, const Member& target) {
   const auto failures =
       cluster_.client->call(target.address(), request, kRelocationStartTimeout).get();
   if (failures && failures->empty()) {
-    cluster_.log.info("a singleton continues on another node",
-                      {{"actor", name}, {"node", target.name}});
+    cluster_.log.info("an actor has been handed over", {{"actor", name}, {"node", target.name}});
     return cluster_.on_event("actor.relocated", name, "to " + target.name);
   }
-  cluster_.log.warn(
-      "a singleton could not be handed over; it will be relocated after this node has left",
-      {{"actor", name},
-       {"node", target.name},
-       {"reason", failures ? failures->front().reason : failures.error().message()}});
+  cluster_.log.warn("an actor could not be handed over; it will be relocated",
+                    {{"actor", name},
+                     {"node", target.name},
+                     {"reason", failures ? failures->front().reason : failures.error().message()}});
 }
 
 }  // namespace goakt::cluster

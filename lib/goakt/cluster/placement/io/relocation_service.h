@@ -1,6 +1,5 @@
 #pragma once
 
-#include "goakt/base/async/executor.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
@@ -28,9 +27,9 @@ struct RelocatorOptions;
 // Thread-safe.
 class GOAKT_INTERNAL_API RelocationService {
  public:
-  // `system` must outlive it. `bulk` runs the relocator.
-  RelocationService(ActorSystem& system, Executor bulk, PlacementDependencies cluster,
-                    PlacementService& placement);
+  // `system` must outlive it.
+  RelocationService(ActorSystem& system, std::shared_ptr<ReconcileLoop> loop,
+                    PlacementDependencies cluster, PlacementService& placement);
   ~RelocationService();
 
   // Looks for missing actors at once, because the members have changed.
@@ -40,6 +39,9 @@ class GOAKT_INTERNAL_API RelocationService {
   // Moves the singletons of this node to other members, because it is about to stop. Those that no
   // other member can run stay. Blocks.
   void hand_over_singletons();
+  // Stops a local actor, and lets the target, which may be this node, start it as after a failover.
+  // Blocks.
+  void hand_over(const Pid& actor, const Member& target);
 
   WaitingActors waiting_actors() const { return WaitingActors(cluster_.store); }
 
@@ -59,7 +61,6 @@ class GOAKT_INTERNAL_API RelocationService {
 
  private:
   RelocatorOptions relocator_options();
-  void hand_over(const Pid& actor, const Member& target);
 
   ActorSystem& system_;
   Clock& clock_;

@@ -16,9 +16,10 @@
 
 namespace goakt::cluster {
 
-Relocator::Relocator(Clock& clock, Executor executor, Store& store, wire::RpcClient& peers,
+Relocator::Relocator(std::shared_ptr<ReconcileLoop> loop, Store& store, wire::RpcClient& peers,
                      PlacementService& placement, RelocatorOptions options)
-    : strand_(std::make_shared<coro::Strand>(clock, std::move(executor))),
+    : loop_(std::move(loop)),
+      strand_(loop_->strand()),
       store_(store),
       peers_(peers),
       placement_(placement),
@@ -30,16 +31,15 @@ Relocator::Relocator(Clock& clock, Executor executor, Store& store, wire::RpcCli
               [this](const GrainId& id) {
                 options_.missing_grains->add(id, MissingGrains::Cause::owner_gone, strand_->now());
               }),
-      wakeup_(*strand_),
-      looked_at_(clock.now()) {
-  strand_->after(kBusyRelocatorInterval, [this] { strand_->start(run()); });
+      looked_at_(strand_->now()) {
+  strand_->after(kBusyRelocatorInterval, [this] { loop_->add(input_); });
   options_.singletons->set_listener(
       [this] { strand_->after(Duration::zero(), [this] { reporter_.update(options_.view()); }); });
   // A drain waits for the first attempts, so these do not wait for a step that reads the store.
   options_.missing_grains->set_listener([this] {
     strand_->after(Duration::zero(), [this] {
       start_missing_grains();
-      if (options_.missing_grains->next_due() < next_step_) wakeup_.set();
+      if (options_.missing_grains->next_due() < next_step_) loop_->wake(input_, strand_->now());
     });
   });
 }
@@ -52,7 +52,7 @@ void Relocator::wake() {
   strand_->after(Duration::zero(), [this] {
     reporter_.update(options_.view());
     have_members_changed_ = true;
-    wakeup_.set();
+    loop_->wake(input_, strand_->now());
   });
 }
 
@@ -88,16 +88,14 @@ RelocatorStatus Relocator::status(std::size_t examples) const {
   return status;
 }
 
-coro::Task<> Relocator::run() {
-  for (;;) {
-    start_missing_grains();
-    const Duration interval = co_await step();
-    const TimePoint now = strand_->now();
-    // Grains that are due at nearly the same time share a step.
-    next_step_ = std::min(now + interval, std::max(options_.missing_grains->next_due(),
-                                                   now + kBusyRelocatorInterval));
-    co_await wakeup_.wait_for(next_step_ - now);
-  }
+coro::Task<TimePoint> Relocator::take_turn() {
+  start_missing_grains();
+  const Duration interval = co_await step();
+  const TimePoint now = strand_->now();
+  // Grains that are due at nearly the same time share a step.
+  next_step_ = std::min(
+      now + interval, std::max(options_.missing_grains->next_due(), now + kBusyRelocatorInterval));
+  co_return next_step_;
 }
 
 coro::Task<Duration> Relocator::step() {
@@ -375,7 +373,7 @@ coro::Task<> Relocator::offer_stored() {
   if (!offered || *offered == 0) co_return;
   options_.log.info("stored actors are being started", {{"actors", *offered}});
   note_change();
-  wakeup_.set();
+  loop_->wake(input_, strand_->now());
 }
 
 // -- Starting them
@@ -415,7 +413,7 @@ coro::Task<> Relocator::send(MoveBatch planned) {
   auto failures = co_await request;
   --open_requests_;
   responses_.push_back({std::move(batch), std::move(failures)});
-  wakeup_.set();
+  loop_->wake(input_, strand_->now());
 }
 
 coro::Task<std::vector<wire::NotRelocated>> Relocator::send_batch(const Relocation::Batch& batch,

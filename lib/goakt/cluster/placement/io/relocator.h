@@ -7,6 +7,7 @@
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/members/node_names.h"
 #include "goakt/cluster/placement/io/plan_executor.h"
+#include "goakt/cluster/placement/io/reconcile_loop.h"
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/load_query.h"
 #include "goakt/cluster/placement/missing_grains.h"
@@ -104,14 +105,14 @@ struct RelocatorOptions {
 // On every node, this class also activates the eager grains that are waiting for a node
 // (MissingGrains), and reports the node's singletons to the other members.
 //
-// One coroutine reads the registry and passes the records to Relocation. After each read that finds
-// missing actors, execute() plans and starts them, so the attempts end only with the last record.
-// The coroutines run as tasks of `executor`, and these tasks can take long if there are many
-// records. The member functions are thread-safe.
+// Each step of the loop reads the registry and passes the records to Relocation. After each read
+// that finds missing actors, execute() plans and starts them, so the attempts end only with the
+// last record. These tasks can take long if there are many records. The member functions are
+// thread-safe.
 class Relocator final : private PlanObserver {
  public:
   // `store`, `peers` and `placement` must exist until close().
-  Relocator(Clock& clock, Executor executor, Store& store, wire::RpcClient& peers,
+  Relocator(std::shared_ptr<ReconcileLoop> loop, Store& store, wire::RpcClient& peers,
             PlacementService& placement, RelocatorOptions options);
   // Calls close().
   ~Relocator() override;
@@ -120,7 +121,7 @@ class Relocator final : private PlanObserver {
 
   // Looks for missing actors at once, because the members have changed.
   void wake();
-  // Waits for the running task. Requests that have been sent remain valid.
+  // Ends the loop, and waits for the running task. Requests that have been sent remain valid.
   void close();
   // Names at most `examples` actors. Waits for the running task.
   RelocatorStatus status(std::size_t examples) const;
@@ -133,7 +134,7 @@ class Relocator final : private PlanObserver {
     std::vector<wire::NotRelocated> failures;
   };
 
-  coro::Task<> run();
+  coro::Task<TimePoint> take_turn();
   // Returns the time until the next step.
   coro::Task<Duration> step();
 
@@ -205,6 +206,7 @@ class Relocator final : private PlanObserver {
   void report();
   void report_loss(std::size_t partitions);
 
+  const std::shared_ptr<ReconcileLoop> loop_;
   const std::shared_ptr<coro::Strand> strand_;
   Store& store_;
   wire::RpcClient& peers_;
@@ -220,7 +222,7 @@ class Relocator final : private PlanObserver {
   // Of the current step.
   ClusterView view_;
   std::optional<Duration> delay_;
-  coro::Notification wakeup_;
+  ReconcileLoop::Input input_{std::bind_front(&Relocator::take_turn, this)};
   TimePoint next_step_{};
   bool have_members_changed_ = false;
   std::size_t open_requests_ = 0;
