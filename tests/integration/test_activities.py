@@ -9,7 +9,7 @@ import pytest
 from support import build
 from support.activities import CALLER, ask, outcome, outcomes, start, thread_count
 from support.admin import metric
-from support.certificates import make_certificate, make_loopback_certificate
+from support.certificates import make_certificate, make_loopback_certificate, openssl
 from support.cluster import CRASH_DETECTION, Cluster, rows, three_nodes
 from support.node import Node
 from support.ports import free_ports
@@ -174,6 +174,18 @@ def test_only_a_trusted_certificate_for_the_right_host_gets_a_request(folder):
                 assert result == "ok"
             else:
                 assert "is not trusted (see http-client.ca)" in result["error"] and service.requests == []
+
+
+@pytest.mark.parametrize("has_file", [False, True])
+def test_the_authorities_in_ssl_cert_dir_are_trusted_unless_a_file_is_set(folder, has_file):
+    (folder / "authorities").mkdir()
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(*make_loopback_certificate(folder / "authorities", "service"))
+    openssl("rehash", folder / "authorities")
+    flags = [f"--http-client.ca={make_certificate(folder, 'other')[0]}"] if has_file else []
+    with Service(tls=tls) as service, Node(folder, PLUGIN, *flags, environment={"SSL_CERT_DIR": str(folder / "authorities")}) as node:
+        result = call(node.ready(), "call", f"{service.url}/ok")
+        assert "is not trusted" in result["error"] if has_file else result == "ok"
 
 
 def test_an_activity_waits_for_a_node_that_has_its_kind(folder, service):

@@ -9,7 +9,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <cstdlib>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
@@ -93,14 +92,7 @@ class Client::Call final : public CurlRequest {
     // OpenSSL would wait for the pass phrase of an encrypted key.
     set(CURLOPT_KEYPASSWD, static_cast<const char*>(""));
     if (!tls.key_file.empty()) set(CURLOPT_SSLKEY, tls.key_file.c_str());
-    if (!tls.ca_file.empty()) {
-      set(CURLOPT_CAINFO, tls.ca_file.c_str());
-      set(CURLOPT_CAPATH, static_cast<const char*>(nullptr));
-      return;
-    }
-    // Unlike OpenSSL, libcurl does not read these variables.
-    if (const char* file = std::getenv("SSL_CERT_FILE")) set(CURLOPT_CAINFO, file);
-    if (const char* folder = std::getenv("SSL_CERT_DIR")) set(CURLOPT_CAPATH, folder);
+    set_authorities(tls.ca_file);
   }
 
   bool on_body(std::string_view data) override {

@@ -6,6 +6,7 @@
 #include <openssl/ssl.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <netinet/in.h>
 #include <poll.h>
 #include <sys/socket.h>
@@ -137,6 +138,17 @@ Status CurlRequest::set_request(const std::string& url, Request request, const P
   append(headers_, "Expect:");
   set(CURLOPT_HTTPHEADER, headers_.get());
   return {};
+}
+
+void CurlRequest::set_authorities(const std::string& file) {
+  if (!file.empty()) {
+    set(CURLOPT_CAINFO, file.c_str());
+    set(CURLOPT_CAPATH, static_cast<const char*>(nullptr));
+    return;
+  }
+  // Unlike OpenSSL, libcurl does not read these variables.
+  if (const char* bundle = std::getenv("SSL_CERT_FILE")) set(CURLOPT_CAINFO, bundle);
+  if (const char* folder = std::getenv("SSL_CERT_DIR")) set(CURLOPT_CAPATH, folder);
 }
 
 curl_socket_t CurlRequest::open_socket(void* self, curlsocktype, curl_sockaddr* address) {

@@ -65,6 +65,9 @@ class CurlRequest {
     GOAKT_ASSERT(code == CURLE_OK);
   }
 
+  // Trusts only the authorities in that file, or without a file those of the system.
+  void set_authorities(const std::string& file);
+
   // Gets a part of the body of the response. Returns false to end the request.
   virtual bool on_body(std::string_view data) = 0;
 

@@ -6,7 +6,6 @@
 #include "goakt/plugin/http_client/internal/redirect.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <optional>
 #include <utility>
 
@@ -51,12 +50,10 @@ Result<std::unique_ptr<Transfer>> Transfer::prepare(const HttpRequest& request,
   transfer->set(CURLOPT_PRIVATE, transfer.get());
   transfer->set(CURLOPT_CONNECTTIMEOUT, kConnectSeconds);
   if (wants_decompression(request.headers)) transfer->set(CURLOPT_ACCEPT_ENCODING, "");
-  // With a directory of authorities, libcurl would not keep the parsed file.
+  // With its default directory of authorities, libcurl would not keep the parsed file.
   transfer->set(CURLOPT_CAPATH, static_cast<const char*>(nullptr));
   transfer->set(CURLOPT_CA_CACHE_TIMEOUT, kAuthoritySeconds);
-  const char* const authorities =
-      options.ca_file.empty() ? std::getenv("SSL_CERT_FILE") : options.ca_file.c_str();
-  if (authorities != nullptr) transfer->set(CURLOPT_CAINFO, authorities);
+  transfer->set_authorities(options.ca_file);
   return transfer;
 }
 
