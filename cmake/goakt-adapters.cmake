@@ -6,6 +6,7 @@
 # of the components or of libgoakt.
 include_guard(GLOBAL)
 
+find_package(OpenSSL REQUIRED)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(libnats REQUIRED libnats)
 
@@ -18,4 +19,4 @@ target_include_directories(goakt_adapters PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT
 # The C library's parser of DNS messages is in libresolv.
 target_link_libraries(goakt_adapters
   PUBLIC tl::expected Threads::Threads
-  PRIVATE nats resolv)
+  PRIVATE nats resolv OpenSSL::SSL)

@@ -4,7 +4,9 @@ import contextlib
 
 import pytest
 
+from support.certificates import make_certificate, make_loopback_certificate
 from support.datacenters import LONG_LEASES, Site, view, wait_for, wait_for_state
+from support.discovery import fails, finds, one_node
 from support.nats import Nats
 from support.ports import free_ports
 from support.services import conda_program
@@ -92,3 +94,29 @@ def test_the_marker_of_an_expired_record_does_not_keep_its_datacenter_away(folde
     eventually("the marker", lambda: "data" not in last())
     Site(folder, stack, server, "fra1", 1, "--datacenter.ttl=2s", "--datacenter.heartbeat=400ms").start(0)
     eventually("the record is written", lambda: "data" in last())
+
+
+def tls_node(folder, server, *flags, **process):
+    url = server.url.replace("nats:", "tls:")
+    return one_node(folder, "--discovery.providers=nats", f"--nats.servers={url}", "--cluster.bootstrap-timeout=1s", *flags, **process)
+
+
+@each_version
+def test_a_file_of_authorities_replaces_those_of_the_system(folder, serve):
+    certificate, key = make_loopback_certificate(folder, "server")
+    server = serve("nats", f'tls {{ cert_file: "{certificate}", key_file: "{key}" }}')
+    system = {"SSL_CERT_FILE": str(certificate)}
+    with tls_node(folder, server, environment=system) as node:
+        finds(node, f"127.0.0.1:{node.port}")
+    with tls_node(folder, server, f"--nats.tls.ca={make_certificate(folder, 'other')[0]}", environment=system) as node:
+        fails(node, "self.signed certificate")
+
+
+@each_version
+def test_an_intermediate_authority_needs_no_root(folder, serve):
+    make_certificate(folder, "root")
+    for name, issuer, extension in ("middle", "root", "keyUsage=keyCertSign"), ("server", "middle", "subjectAltName=IP:127.0.0.1"):
+        make_certificate(folder, name, "-CA", folder / f"{issuer}.pem", "-CAkey", folder / f"{issuer}.key", "-addext", extension)
+    server = serve("nats", f'tls {{ cert_file: "{folder}/server.pem", key_file: "{folder}/server.key" }}')
+    with tls_node(folder, server, f"--nats.tls.ca={folder}/middle.pem") as node:
+        finds(node, f"127.0.0.1:{node.port}")

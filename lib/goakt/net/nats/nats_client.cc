@@ -13,6 +13,8 @@
 #include "goakt/net/lookups.h"
 #include "goakt/net/nats/internal/handles.h"
 
+#include <openssl/ssl.h>
+
 #include <algorithm>
 #include <atomic>
 #include <cstdint>
@@ -67,10 +69,33 @@ Status set_credentials(natsOptions* out, const Options& options) {
   return check(natsOptions_SetUserInfo(out, options.username.c_str(), options.password.c_str()));
 }
 
+// Turns TLS on, and returns the OpenSSL context that the options own. cnats 3.4 has no function
+// that reveals it, but OpenSSL reports each new context to those who keep data in contexts.
+Result<SSL_CTX*> enable_tls(natsOptions* out) {
+  static thread_local SSL_CTX* newest = nullptr;
+  static const int kIndex = SSL_CTX_get_ex_new_index(
+      0, nullptr,
+      [](void* context, void*, CRYPTO_EX_DATA*, int, long, void*) {
+        newest = static_cast<SSL_CTX*>(context);
+      },
+      nullptr, nullptr);
+  newest = nullptr;
+  GOAKT_CHECK(check(natsOptions_SetSecure(out, true)));
+  if (kIndex < 0 || newest == nullptr)
+    return fail(ErrorCode::invalid_argument, "NATS: libnats does not use this program's OpenSSL");
+  return newest;
+}
+
 Status set_tls(natsOptions* out, const Options& options) {
   const http::Tls& tls = options.tls;
-  if (has_tls_scheme(options) || !tls.ca_file.empty() || !tls.cert_file.empty())
-    GOAKT_CHECK(check(natsOptions_SetSecure(out, true)));
+  if (has_tls_scheme(options) || !tls.ca_file.empty() || !tls.cert_file.empty()) {
+    GOAKT_TRY(SSL_CTX* const context, enable_tls(out));
+    // The library would trust the authorities of the system besides those in the file.
+    if (!tls.ca_file.empty()) SSL_CTX_set_cert_store(context, X509_STORE_new());
+    X509_STORE_set_flags(SSL_CTX_get_cert_store(context), X509_V_FLAG_PARTIAL_CHAIN);
+    // OpenSSL would wait for the pass phrase of an encrypted key.
+    SSL_CTX_set_default_passwd_cb(context, [](char*, int, int, void*) { return -1; });
+  }
   const auto is_readable = [](natsStatus status) -> Status {
     if (status == NATS_OK) return {};
     return fail(ErrorCode::invalid_argument, error_of(status).message());
