@@ -1,5 +1,6 @@
 """Without a lease, a node begins a cluster only together with a majority. Only a proof lets fewer continue after a crash."""
 import contextlib
+import types
 
 import pytest
 
@@ -87,6 +88,15 @@ def test_the_first_of_two_seeds_waits_for_the_other_unless_an_operator_lets_it_s
         # The majority is needed for the start only.
         first.stop()
         eventually("the last node has the singleton", lambda: singletons([second]) == 1 and status_of(second, "/readyz") == 200)
+
+
+def test_seeds_with_both_versions_of_ip_count_once(folder, network):
+    # The network of the test has no route to them.
+    unused = [types.SimpleNamespace(address=f"[fd00:7::{number}]") for number in (1, 2)]
+    with Machines(folder, [*network.hosts[:2], *unused]) as machines:
+        first = machines.start(0)
+        eventually("it waits", lambda: "1 of 2 seeds" in str(request(first, "GET", "/readyz")))
+        machines.wait_until_united([first, machines.start(1)])
 
 
 def test_the_younger_of_two_machines_continues_after_a_crash_only_when_a_successor_proves_it(folder, network):

@@ -1,6 +1,7 @@
 #include "goakt/cluster/members/join_policy.h"
 
 #include "goakt/base/backoff.h"
+#include "goakt/base/host_port.h"
 #include "goakt/base/limits.h"
 
 #include <algorithm>
@@ -22,6 +23,17 @@ constexpr auto kForgetAfter = 24h;
 constexpr std::ptrdiff_t kMaxFailedTargets = 256;
 // Addresses that refuse at once would otherwise be contacted by the thousand per second.
 constexpr Duration kMinSeedAttemptTime = 1s;
+
+// DNS and Kubernetes list a dual-stack machine with an address of each version of IP, of which its
+// node uses one. If both counted, no more than half of the seeds could ever respond.
+struct SeedCount {
+  std::size_t v4 = 0;
+  std::size_t v6 = 0;
+
+  void add(const std::string& address) { ++(has_ipv6_host(address) ? v6 : v4); }
+
+  std::size_t nodes() const { return std::max(v4, v6); }
+};
 
 }  // namespace
 
@@ -142,15 +154,17 @@ bool JoinPolicy::has_tried_all(unsigned times) const {
 }
 
 std::size_t JoinPolicy::seeds() const {
-  return static_cast<std::size_t>(
-      std::ranges::count_if(targets_, [](const auto& entry) { return entry.second.is_seed; }));
+  SeedCount count;
+  for (const auto& [address, target] : targets_)
+    if (target.is_seed) count.add(address);
+  return count.nodes();
 }
 
 std::size_t JoinPolicy::reached_seeds() const {
-  return static_cast<std::size_t>(std::ranges::count_if(targets_, [this](const auto& entry) {
-    const auto& [address, target] = entry;
-    return target.is_seed && (target.responded || present_.contains(address));
-  }));
+  SeedCount count;
+  for (const auto& [address, target] : targets_)
+    if (target.is_seed && (target.responded || present_.contains(address))) count.add(address);
+  return count.nodes();
 }
 
 Duration JoinPolicy::delay_after(unsigned attempts) {
