@@ -27,7 +27,7 @@ Result<http::Response> HttpCalls::stream(const http::Request& request, Duration 
     // A server that is in use is not left for a short delay: a Consul agent has this node's record.
     auto response = attempt(
         request, timeouts, has_responded_ ? timeouts.connect : failover.connect_timeout(), receive);
-    has_responded_ = response && response->status < 500;
+    has_responded_ = response && !is_failure_(*response);
     if (has_responded_) return response;
     MutexLock lock(mutex_);
     if (is_cancelled_) return response;

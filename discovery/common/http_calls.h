@@ -20,9 +20,15 @@ namespace goakt::discovery {
 // the next server only if it could not be sent at all; see http::Failover.
 class HttpCalls {
  public:
+  // Returns true if a response shows that its server has failed.
+  using IsFailure = bool (*)(const http::Response&);
+
+  static bool is_server_error(const http::Response& response) { return response.status >= 500; }
+
   // `servers` must not be empty.
-  HttpCalls(std::vector<http::Address> servers, http::Tls tls)
-      : servers_(std::move(servers)), tls_(std::move(tls)) {}
+  HttpCalls(std::vector<http::Address> servers, http::Tls tls,
+            IsFailure is_failure = is_server_error)
+      : servers_(std::move(servers)), tls_(std::move(tls)), is_failure_(is_failure) {}
 
   // The server that gets the next request comes first.
   const std::vector<http::Address>& servers() const { return servers_; }
@@ -45,6 +51,7 @@ class HttpCalls {
 
   std::vector<http::Address> servers_;
   const http::Tls tls_;
+  const IsFailure is_failure_;
   // The first server has responded to the previous request.
   bool has_responded_ = false;
   Mutex mutex_;

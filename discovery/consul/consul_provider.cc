@@ -30,8 +30,18 @@ Error consul_error(const http::Response& response) {
         .with_hint(
             "the token in discovery.consul.token needs write access to the service with the "
             "name of the system, and read access to nodes");
-  const bool is_temporary = response.status >= 500 || response.status == 429;
-  return Error(is_temporary ? ErrorCode::connection_lost : ErrorCode::invalid_argument, text);
+  // Consul 1.7 sends no text with this status.
+  if (response.status == 429)
+    return Error(ErrorCode::connection_lost, "Consul: 429 a limit on requests is exceeded")
+        .with_hint("check the section limits in the configuration of the agent and the servers");
+  return Error(response.status >= 500 ? ErrorCode::connection_lost : ErrorCode::invalid_argument,
+               text);
+}
+
+// Consul 1.7 reports an unknown check with status 500, where later versions have 404.
+bool has_agent_failed(const http::Response& response) {
+  return HttpCalls::is_server_error(response) &&
+         response.body.find("does not have associated TTL") == std::string::npos;
 }
 
 // Returns the name of a check that fails for an entry of the catalog, or for its machine. The
@@ -48,7 +58,7 @@ class ConsulProvider final : public Provider {
       : self_(std::move(self)),
         options_(std::move(options)),
         id_(self_.system + "@" + self_.address),
-        calls_(options_.agents, options_.tls) {}
+        calls_(options_.agents, options_.tls, has_agent_failed) {}
 
   std::string_view name() const override { return "consul"; }
 

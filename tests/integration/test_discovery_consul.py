@@ -1,4 +1,5 @@
 """Tests discovery with a real Consul."""
+import json
 import os
 import re
 import signal
@@ -8,7 +9,7 @@ import pytest
 
 from support import build
 from support.certificates import make_loopback_certificate
-from support.consul import Consul
+from support.consul import Consul, ConsulAgent
 from support.discovery import check_changes_are_found_at_once, fails, finds, one_node, status
 from support.discovery_services import ConsulService
 from support.ports import free_ports
@@ -169,7 +170,27 @@ def test_consul_agents_replace_those_that_are_down_or_hang(folder):
             f"--discovery.consul.address=127.0.0.1:1, {first.address},{second.address}") as node:
         second.add(2)
         finds(node, f"127.0.0.1:{node.port}")
+        assert list(first.call("GET", "agent/services")) == [f"orders@127.0.0.1:{node.port}"]
         first.process.send_signal(signal.SIGSTOP)
         finds(node, f"127.0.0.1:{node.port}", "127.0.0.1:2")
         node.stop()
         assert list(second.call("GET", "agent/services")) == ["node-2"]
+
+
+def test_the_rate_limit_of_an_agent_is_an_error_that_ends_by_itself(folder):
+    def limit(**limits):
+        (agent.folder / "limits.json").write_text(json.dumps({"limits": limits}), encoding="utf-8")
+        agent.call("PUT", "agent/reload")
+
+    with Consul(folder) as server, ConsulAgent(folder / "agent", "-bind=127.0.0.1", f"-data-dir={folder}/agent/data",
+                                               f"-retry-join=127.0.0.1:{server.ports['serf_lan']}") as agent, \
+            one_node(folder, "--discovery.providers=consul", f"--discovery.consul.address={agent.address}") as node:
+        own = f"127.0.0.1:{node.port}"
+        finds(node, own)
+        limit(rpc_rate=0.001, rpc_max_burst=1)
+        # The change ends the blocking query of the node.
+        server.add(1)
+        assert "limits" in fails(node, "429 a limit on requests is exceeded")["hint"]
+        assert own in status(node)["addresses"] and len(server.call("GET", "health/service/orders")) == 2
+        limit(rpc_rate=-1)
+        finds(node, own, "127.0.0.1:1")
