@@ -26,6 +26,8 @@ namespace {
 constexpr int kInternetClass = 1;
 // The position of the number of answers in the header of a message.
 constexpr std::size_t kAnswerCountAt = 6;
+// The error of a query that the name server has answered without a record.
+constexpr ErrorCode kNoRecords = ErrorCode::unreachable;
 
 // Makes `server` the only name server of the resolver.
 Status use_name_server(struct __res_state& resolver, const std::string& server) {
@@ -88,9 +90,12 @@ Result<std::vector<DnsRecord>> query_records(const std::string& name, DnsType ty
   std::array<unsigned char, 64 * 1024> buffer{};
   const int size = ::res_nsearch(&resolver, name.c_str(), kInternetClass, static_cast<int>(type),
                                  buffer.data(), static_cast<int>(buffer.size()));
-  if (size < 0)
-    return fail(ErrorCode::unreachable,
-                "resolve " + name + ": " + ::hstrerror(resolver.res_h_errno));
+  if (size < 0) {
+    const int reason = resolver.res_h_errno;
+    return fail(
+        reason == HOST_NOT_FOUND || reason == NO_DATA ? kNoRecords : ErrorCode::connection_lost,
+        "resolve " + name + ": " + ::hstrerror(reason));
+  }
   auto response = DnsMessage::decode(
       {reinterpret_cast<const char*>(buffer.data()), static_cast<std::size_t>(size)});
   if (!response)
@@ -102,8 +107,7 @@ Result<std::vector<DnsRecord>> query_records(const std::string& name, DnsType ty
                                                 kAnswerCountAt));
   std::erase_if(records, [&](const DnsRecord& record) { return record.type != type; });
   // A server that does not recurse answers with an alias alone.
-  if (records.empty())
-    return fail(ErrorCode::unreachable, "resolve " + name + ": " + ::hstrerror(NO_DATA));
+  if (records.empty()) return fail(kNoRecords, "resolve " + name + ": " + ::hstrerror(NO_DATA));
   return std::move(records);
 }
 
@@ -115,8 +119,11 @@ Result<std::vector<std::string>> query_ips(const std::string& host, const DnsSea
     if (search.options.ipv6 && type == DnsType::a) continue;
     auto records = query_records(host, type, search);
     if (!records) {
-      // The addresses of the other family alone could lack all members.
-      if (records.error().is(ErrorCode::invalid_response))
+      // The addresses of the other family alone could lack all members. Some servers fail queries
+      // for a family that nobody uses, which does no harm.
+      const bool is_needed = (type == DnsType::aaaa) == search.options.prefers_ipv6;
+      if (records.error().is(ErrorCode::invalid_response) ||
+          (is_needed && !records.error().is(kNoRecords)))
         return unexpected(std::move(records).error());
       status = unexpected(std::move(records).error());
       continue;
@@ -134,12 +141,15 @@ Result<std::vector<std::string>> find_services(const DnsSearch& search) {
   GOAKT_TRY(const auto records, query_records(options.domain, DnsType::srv, search));
   std::vector<std::string> addresses;
   for (const DnsRecord& record : records) {
+    if (record.target == ".") continue;  // RFC 2782: the service is not available.
     std::vector<std::string> hosts{record.target};
     // The name is complete, and the dot keeps the resolver from trying its search domains first.
     if (!options.server.empty()) hosts = query_ips(record.target + ".", search).value_or(hosts);
     GOAKT_CHECK(search.check_open());
     for (const std::string& host : hosts) addresses.push_back(join_host_port(host, record.port));
   }
+  if (addresses.empty())
+    return fail(kNoRecords, "resolve " + options.domain + ": the SRV record names no host");
   return addresses;
 }
 
@@ -183,10 +193,11 @@ std::unique_ptr<Provider> make_dns(DnsOptions options) {
   return std::make_unique<DnsProvider>(std::move(options));
 }
 
-std::unique_ptr<Provider> dns_from_settings(const Self&, const config::Settings& settings) {
+std::unique_ptr<Provider> dns_from_settings(const Self& self, const config::Settings& settings) {
   return make_dns({.domain = settings.get(config::kDiscoveryDnsDomain),
                    .ipv6 = settings.get(config::kDiscoveryDnsIpv6),
-                   .server = settings.get(config::kDiscoveryDnsServer)});
+                   .server = settings.get(config::kDiscoveryDnsServer),
+                   .prefers_ipv6 = has_ipv6_host(self.address)});
 }
 
 }  // namespace goakt::discovery

@@ -16,6 +16,8 @@ struct DnsOptions {
   bool ipv6 = false;
   // IP:PORT of the name server. Empty: those of the operating system.
   std::string server = {};
+  // The address of this node, and therefore of all members, is one of IPv6.
+  bool prefers_ipv6 = false;
 };
 
 // Finds the nodes that have a DNS record, for example those behind a headless service of

@@ -55,6 +55,23 @@ def test_a_chosen_dnsmasq_has_more_than_200_addresses_for_a_name(folder):
         finds(node, *addresses)
 
 
+def test_an_srv_record_without_a_target_is_no_node(folder):
+    with NameServer(folder, f"--srv-host={NameServer.SERVICE}") as server, dns_node(folder, server, server.SERVICE) as node:
+        fails(node, "the SRV record names no host")
+        server.serve({1})
+        finds(node, "node.orders.test:1")
+
+
+def test_a_refused_query_is_an_error_if_it_is_for_the_version_of_ip_that_the_node_uses(folder):
+    # Without a server to forward to, dnsmasq refuses the query for the other version.
+    with NameServer(folder, "--address=/four.example/127.0.0.1", "--address=/six.example/::1") as server:
+        chosen = f"--discovery.dns.server={server.address}:53"
+        with dns_node(folder, server, "four.example", chosen) as node:
+            finds(node, "127.0.0.1")
+        with dns_node(folder, server, "six.example", chosen) as node:
+            fails(node, "six.example: Host name lookup failure")
+
+
 def test_the_host_of_an_srv_record_is_not_looked_for_in_the_search_domains(folder):
     with NameServer(folder, "--host-record=node.orders.test.other.test,127.0.0.2") as server:
         server.serve({1})
