@@ -161,6 +161,15 @@ def test_a_span_that_is_rejected_with_status_200_counts_as_dropped(folder, media
         node.said(warning)
 
 
+@pytest.mark.parametrize("status", [400, 503])
+def test_the_reason_of_a_collector_for_a_failure_is_logged(folder, status):
+    (port,) = free_ports(1)
+    with Collector(status) as collector, traced_node(folder, collector, port).ready() as node:
+        collector.reply = {"Content-Type": "application/x-protobuf"}, b"\x08\x03\x12\x0eunknown tenant"
+        make_span(port)
+        assert node.said("the collector does not accept spans")[0]["error"] == f"HTTP status {status}: unknown tenant"
+
+
 def test_a_header_that_no_export_could_send_stops_the_start():
     checked = run_goaktd("config", "check", "--tracing.headers=Transfer-Encoding=chunked")
     assert checked.returncode == 78 and "Transfer-Encoding must be left to the client" in checked.stderr

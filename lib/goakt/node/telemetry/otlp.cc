@@ -110,4 +110,15 @@ std::optional<PartialSuccess> decode_otlp_response(std::string_view bytes) {
   return result;
 }
 
+std::string decode_otlp_failure(const std::string& bytes) {
+  using Field = google::protobuf::UnknownField;
+  google::protobuf::UnknownFieldSet status;
+  if (!status.ParseFromString(bytes)) return {};
+  for (int i = 0; i < status.field_count(); ++i)
+    if (const Field& field = status.field(i);
+        field.number() == 2 && field.type() == Field::TYPE_LENGTH_DELIMITED)
+      return metrics::valid_text(field.length_delimited(), kMaxOtlpText);
+  return {};
+}
+
 }  // namespace goakt::telemetry

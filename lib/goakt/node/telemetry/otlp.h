@@ -28,4 +28,7 @@ struct PartialSuccess {
 // Reads an ExportTraceServiceResponse. Returns nothing if the bytes are not protobuf.
 GOAKT_INTERNAL_API std::optional<PartialSuccess> decode_otlp_response(std::string_view bytes);
 
+// Returns the message of the google.rpc.Status with which a collector explains a failure, if any.
+std::string decode_otlp_failure(const std::string& bytes);
+
 }  // namespace goakt::telemetry

@@ -37,6 +37,13 @@ std::optional<PartialSuccess> read_export_response(std::string_view type, std::s
   return PartialSuccess();
 }
 
+std::string describe_export_failure(const http::Response& response) {
+  std::string text = "HTTP status " + std::to_string(response.status);
+  if (!response.header("Content-Type").starts_with("application/x-protobuf")) return text;
+  const std::string reason = decode_otlp_failure(response.body);
+  return reason.empty() ? text : text + ": " + reason;
+}
+
 }  // namespace
 
 Result<http::Address> parse_collector_url(std::string_view url) {
@@ -110,8 +117,7 @@ bool TraceExporter::export_batch() {
       [&](std::string_view part) { return body.append(part).size() <= kMaxExportResponse; });
   const TimePoint now = SystemClock::instance().now();
   if (!response || is_retryable_status(response->status)) {
-    report_failure(response ? "HTTP status " + std::to_string(response->status)
-                            : response.error().message());
+    report_failure(response ? describe_export_failure(*response) : response.error().message());
     std::chrono::seconds requested{0};
     if (response)
       requested = http::requested_pause(std::string(response->header("Retry-After")),
@@ -125,7 +131,7 @@ bool TraceExporter::export_batch() {
   const auto partial = read_export_response(response->header("Content-Type"), body);
   if (!is_success || !partial) {
     report_failure(is_success ? "the response is not that of an OTLP collector"
-                              : "HTTP status " + std::to_string(response->status));
+                              : describe_export_failure(*response));
     finish_batch(batch_.size());
     return false;
   }
