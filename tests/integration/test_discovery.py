@@ -4,6 +4,7 @@ Consul and Kubernetes are imitated here; the other files test_discovery_*.py use
 """
 import http.server
 import json
+import pathlib
 import signal
 import socket
 import threading
@@ -15,7 +16,7 @@ import pytest
 from support import nats_accounts
 from support.admin import metric
 from support.cluster import wait_for_members
-from support.discovery import DiscoveringCluster, check_three_nodes, one_node, providers
+from support.discovery import DiscoveringCluster, check_three_nodes, fails, one_node, providers
 from support.etcd import Etcd
 from support.findings import check_says_healthy
 from support.nats import Nats
@@ -59,6 +60,21 @@ def test_nodes_of_one_machine_find_each_other_by_broadcasts(folder):
                                          f"--discovery.selfmanaged.port={port}", "--discovery.selfmanaged.interval=1s"))
 
 
+def recorded(service, name):
+    """Returns the status and the body with which a real server has responded."""
+    path = pathlib.Path(__file__).parents[1] / f"golden/discovery/{service}.jsonl"
+    [found] = [each for each in map(json.loads, path.read_text(encoding="utf-8").splitlines()) if each["name"] == name]
+    return found["status"], found["body"]
+
+
+def pod_list(ports):
+    """The recorded list, with a copy of its first pod for each gossip port on loopback."""
+    status, listed = recorded("kubernetes", "list")
+    pod = listed["items"][0]
+    pod["status"].update(podIP="127.0.0.1", podIPs=[{"ip": "127.0.0.1"}])
+    return status, listed | {"items": [pod | {"spec": {"containers": [{"ports": [{"name": "gossip", "containerPort": port}]}]}} for port in ports]}
+
+
 class RecordedServer:
     """Responds like the HTTP API of a real server, in the form of its recorded responses."""
 
@@ -74,7 +90,7 @@ class RecordedServer:
                 body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
                 status, document = respond(self.command, urllib.parse.unquote(url.path),
                                            dict(urllib.parse.parse_qsl(url.query)), body, self.headers)
-                text = json.dumps(document).encode()
+                text = (document if isinstance(document, str) else json.dumps(document)).encode()
                 self.send_response(status)
                 self.send_header("Content-Length", str(len(text)))
                 self.send_header("X-Consul-Index", "7")
@@ -117,14 +133,16 @@ def test_nodes_find_each_other_through_consul(folder):
         if method == "PUT" and name == "register":
             service = json.loads(body)
             services[service["ID"]] = service
-            return 200, None
+            return recorded("consul", "registration by GoAkt")
         if path.startswith("/v1/agent/check/pass/service:"):
-            return (200, None) if name.removeprefix("service:") in services else (404, "Unknown check ID")
+            return (200, "") if name.removeprefix("service:") in services else recorded("consul", "unknown check")
         if method == "PUT":
-            return (200, None) if services.pop(name, None) else (404, "unknown service ID")
+            services.pop(name, None)
+            return 200, ""
         time.sleep(0.2 if "index" in query else 0)
-        return 200, [{"Node": {"Address": "127.0.0.1"}, "Service": each} for each in list(services.values())
-                     if each["Name"] == name and query["tag"] in each["Tags"] and listens(each["Port"])]
+        status, [entry, _] = recorded("consul", "two nodes")
+        return status, [entry | {"Service": entry["Service"] | each} for each in list(services.values())
+                        if each["Name"] == name and query["tag"] in each["Tags"] and listens(each["Port"])]
 
     with RecordedServer(respond) as consul:
         cluster = DiscoveringCluster(folder, 3, "--system.name=Orders", "--discovery.providers=consul",
@@ -146,9 +164,7 @@ def test_nodes_find_each_other_through_kubernetes(folder):
         if (path, query["labelSelector"]) != ("/api/v1/namespaces/shop/pods", "app=orders"):
             return 400, {"kind": "Status", "message": "wrong request"}
         time.sleep(0.2 if "watch" in query else 0)
-        pods = [{"metadata": {}, "status": {"podIP": "127.0.0.1"}, "spec": {"containers": [
-            {"ports": [{"name": "gossip", "containerPort": port}]}]}} for port in ports if listens(port)]
-        return 200, {"kind": "PodList", "metadata": {"resourceVersion": "1"}, "items": pods}
+        return pod_list(filter(listens, ports))
 
     with RecordedServer(respond) as server:
         flags = ("--discovery.providers=kubernetes", f"--discovery.kubernetes.api-server={server.url}",
@@ -170,6 +186,12 @@ def test_discovery_does_not_read_the_registry_in_the_same_etcd(folder, etcd):
         node.ready().ctl("spawn", "sum", "--kind", "demo.counter")
         assert etcd.keys("goakt/") == [f"127.0.0.1:{cluster.gossip[0]}"], "what nodes of GoAkt and ours take for seeds"
         assert etcd.actor_names() == ["sum"]
+
+
+def test_etcd_says_that_its_address_is_not_in_its_whitelist(folder):
+    with Etcd(folder, "--host-whitelist=etcd.test") as etcd, \
+            one_node(folder, "--discovery.providers=etcd", f"--etcd.endpoints={etcd.endpoint}", "--cluster.bootstrap-timeout=1s") as node:
+        fails(node, "the Host header was unrecognized")
 
 
 def test_nodes_write_their_records_again_after_etcd_has_lost_them(folder, etcd):
@@ -253,9 +275,9 @@ def test_the_status_says_what_is_wrong_with_each_server_and_a_reload_corrects_it
 
     def kubernetes(_, __, query, ___, headers):
         if headers["Authorization"] != "Bearer fresh":
-            return 401, {"kind": "Status", "message": "Unauthorized"}
+            return recorded("kubernetes", "wrong token")
         time.sleep(0.2 if "watch" in query else 0)
-        return 200, {"kind": "PodList", "metadata": {"resourceVersion": "1"}, "items": []}
+        return pod_list([])
 
     config = folder / "node.toml"
 

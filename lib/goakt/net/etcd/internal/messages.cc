@@ -1,6 +1,7 @@
 #include "goakt/net/etcd/internal/messages.h"
 
 #include "goakt/base/formats/json.h"
+#include "goakt/base/formats/plain_text.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>
@@ -277,7 +278,8 @@ Rejection decode_rejection(int status, std::string_view body) {
   Rejection rejection{.code = static_cast<int>(integer(details, code)),
                       .message = details.text("message")};
   if (rejection.code == 0) rejection.code = code_of_status(status);
-  // Some errors are a line of plain text.
+  // Some errors are plain text. That of host-whitelist begins with an empty line.
+  body = trimmed(body);
   if (json.is_null()) rejection.message = body.substr(0, std::min(body.find('\n'), kMaxLine));
   if (rejection.message.empty())
     rejection.message = "etcd has responded with the HTTP status " + std::to_string(status);
