@@ -184,8 +184,8 @@ goakt_planted_fault(datacenters-share-records node/internal/record_journals.cc
 # The order of tells to a grain that moves.
 set(order actor/grains/grain_order.cc)
 goakt_planted_fault(former-node-not-flushed ${order} "!former" "true" --tells-to-moving-grains)
-goakt_planted_fault(passed-on-tells-held ${order}
-  "source == GrainSource::passed_on" "false" --tells-to-moving-grains)
+goakt_planted_fault(passed-on-tells-held remote/internal/remote_endpoint.cc
+  "source != GrainSource::this_node" "false" --tells-to-moving-grains)
 
 # Datacenters and splits.
 goakt_planted_fault(silent-datacenter-forgotten cluster/lease/lease_policy.cc

@@ -20,6 +20,10 @@ void register_kinds(goakt::Plugin& plugin);
 // Starts a sender on each of the nodes, where it stays. The grains are those of `datacenter`, if
 // that is given.
 void begin(const std::vector<Node*>& nodes, const std::string& datacenter = {});
+// The same, but each sender's tells go through a grain of its own, which moves can reach.
+void begin_with_relays(const std::vector<Node*>& nodes);
+// Moves each of those grains to another of the nodes.
+void move_relays(const std::vector<Node*>& nodes);
 // Returns the path of a grain in the admin API.
 std::string path_of(int grain);
 // Returns the one of these nodes on which the grain has last started, or null.

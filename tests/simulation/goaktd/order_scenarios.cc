@@ -28,6 +28,16 @@ void tells_to_moving_grains(Deployment& cluster) {
   numbered::finish();
 }
 
+// A sender's new node does not know where its earlier tells went.
+void tells_of_moving_grains(Deployment& cluster) {
+  numbered::begin_with_relays(cluster.nodes());
+  for (int round = 0; round < 3; ++round) {
+    numbered::move_relays(cluster.nodes());
+    move_each_listener(cluster.nodes());
+  }
+  numbered::finish();
+}
+
 // The grains move to their gateways and away from them. Then a drain changes the gateways, too.
 void tells_through_standby(Deployment& world) {
   const Nodes serving = world.site(0);
@@ -46,6 +56,7 @@ void tells_through_standby(Deployment& world) {
 
 std::vector<Scenario> order_scenarios() {
   return {{"tells-to-moving-grains", {}, tells_to_moving_grains},
+          {"tells-of-moving-grains", {}, tells_of_moving_grains},
           {"tells-through-standby",
            {.topology = Topology::datacenters, .nodes = 2},
            tells_through_standby}};

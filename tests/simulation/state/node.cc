@@ -97,7 +97,7 @@ class Node::Directory final : public goakt::GrainDirectory {
     done(goakt::fail(ErrorCode::dead));
   }
 
-  void release(const goakt::GrainId&, goakt::GrainEnd) override {}
+  void release(const goakt::GrainId&, goakt::GrainEnd, bool) override {}
 
  private:
   Node& node_;

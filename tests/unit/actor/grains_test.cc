@@ -488,7 +488,9 @@ struct FakeCluster final : GrainDirectory, RemoteRoute, std::enable_shared_from_
     done(fail(ErrorCode::internal));
   }
 
-  void release(const GrainId& id, goakt::GrainEnd) override { seen.write("released:" + id.name()); }
+  void release(const GrainId& id, goakt::GrainEnd, bool has_leftovers) override {
+    seen.write((has_leftovers ? "released-with-leftovers:" : "released:") + id.name());
+  }
 
   Status deliver(const Address&, Envelope* envelope) override {
     const Message message(envelope);
@@ -557,17 +559,50 @@ TEST_CASE("a node that has forwarded tells to a grain takes them back before lat
   const auto cluster = std::make_shared<FakeCluster>();
   cluster->is_cached = true;
   Stage stage({}, {}, {.grains = cluster});
-  const auto arrive = [&](const char* text, bool is_passed_on) {
-    RemoteAccess(*stage.system)
-        .accept_tell(SpeakerId("a"), Message::of(Say{text}), {}, is_passed_on);
+  const auto arrive = [&](const char* text, GrainSource source) {
+    RemoteAccess(*stage.system).accept_tell(SpeakerId("a"), Message::of(Say{text}), {}, source);
   };
-  arrive("1", false);
+  arrive("1", GrainSource::other_node);
   CHECK(cluster->seen.read() == "1");
   REQUIRE(stage.grains().activate(SpeakerId("a")));
-  arrive("2", false);
-  arrive("1", true);
+  arrive("2", GrainSource::other_node);
+  arrive("1", GrainSource::passed_on);
   stage.system.run();
   CHECK(stage.journal.read() == "+a 1 2");
+}
+
+TEST_CASE("a grain takes the leftovers of its predecessor before the tells of any sender") {
+  const auto cluster = std::make_shared<FakeCluster>();
+  Stage stage({}, {}, {.grains = cluster});
+  const auto arrive = [&](const char* text, GrainSource source) {
+    RemoteAccess(*stage.system).accept_tell(SpeakerId("a"), Message::of(Say{text}), {}, source);
+  };
+  REQUIRE(stage.grains().activate(SpeakerId("a"), {}, cluster->elsewhere()->address));
+  stage.tell("a", "3");
+  arrive("1", GrainSource::left_over);
+  arrive("4", GrainSource::other_node);
+  arrive("5", GrainSource::passed_on);
+  arrive("2", GrainSource::left_over);
+  // The predecessor's node has gone, so the wait ends at once.
+  stage.system.run();
+  CHECK(stage.journal.read() == "+a 1 2 3 4 5");
+  stage.grains().deactivate(SpeakerId("a"), 1s);
+  stage.system.run();
+  CHECK(cluster->seen.read() == "released:a");
+}
+
+TEST_CASE("a flush that only follows tells activates no grain") {
+  using internal::FlushGrain;
+  const auto cluster = std::make_shared<FakeCluster>();
+  Stage stage({}, {}, {.grains = cluster});
+  int replies = 0;
+  for (const auto purpose : {FlushGrain::Purpose::leftovers, FlushGrain::Purpose::arrival})
+    RemoteAccess(*stage.system)
+        .ask_async(GrainId("speaker/a"), Message::make<FlushGrain>(purpose), {}, 5s,
+                   [&](const Result<Message>& reply) { replies += reply ? 1 : 0; });
+  stage.system.run();
+  CHECK(replies == 2);
+  CHECK(cluster->lookups.empty());
 }
 
 TEST_CASE("only an ask goes to an unconfirmed address, and it is located if it is returned") {
@@ -649,7 +684,7 @@ TEST_CASE("a drain releases the name of a grain, and passes on its mailbox and i
   CHECK(stage.journal.read() == "+a canceled -a");
   cluster->answer(cluster->elsewhere());
   stage.system.run();
-  CHECK(cluster->seen.read() == "released:a 1 goakt::ActivateGrain 2");
+  CHECK(cluster->seen.read() == "released-with-leftovers:a 1 goakt::ActivateGrain 2");
 }
 
 struct Numbered {

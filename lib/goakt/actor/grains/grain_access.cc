@@ -106,8 +106,9 @@ void GrainAccess::post(const GrainId& id, std::function<void()> task) const {
   internal::post(grains_.activator_of(id), [task = std::move(task)](Cell&) { task(); });
 }
 
-Result<Pid> GrainAccess::activate(const GrainId& id, const ActivationCause& cause) const {
-  return grains_.activate(id, cause);
+Result<Pid> GrainAccess::activate(const GrainId& id, const ActivationCause& cause,
+                                  const std::optional<Address>& predecessor) const {
+  return grains_.activate(id, cause, predecessor);
 }
 
 Status GrainAccess::tell_in_order(const GrainId& id, Message message) const {

@@ -5,6 +5,7 @@
 #include "goakt/actor/message/envelope.h"
 #include "goakt/actor/message/state_in_move.h"
 #include "goakt/actor/pid.h"
+#include "goakt/base/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
@@ -77,7 +78,9 @@ class GOAKT_INTERNAL_API GrainAccess {
   void post(const GrainId& id, std::function<void()> task) const;
   // Begins the activation of a grain whose name this node has just claimed. It runs the grain's
   // constructor, so call it through post(). Errors: system_shutting_down, and those of admit().
-  [[nodiscard]] Result<Pid> activate(const GrainId& id, const ActivationCause& cause = {}) const;
+  // The leftovers of `predecessor`, an activation on another node, precede all other messages.
+  [[nodiscard]] Result<Pid> activate(const GrainId& id, const ActivationCause& cause = {},
+                                     const std::optional<Address>& predecessor = {}) const;
   // As tell_in_order() of inspect.h, for a grain on any node. Errors: those of ActorSystem::tell.
   [[nodiscard]] Status tell_in_order(const GrainId& id, Message message) const;
   // Begins to deactivate a grain if it is active here. Its running handlers have `grace` to end.

@@ -98,8 +98,10 @@ class GrainDirectory {
   // GrainAccess::admit and of the store.
   virtual void activate_here(const GrainId& id, const ActivationCause& cause,
                              std::function<void(Result<Pid>)> done) = 0;
-  // Releases the name of a grain that has been deactivated.
-  virtual void release(const GrainId& id, GrainEnd end) = 0;
+  // Releases the name of a grain that has been deactivated. With `has_leftovers`, this node has yet
+  // to pass on tells that the grain had accepted, so the next activation gets it as its
+  // predecessor.
+  virtual void release(const GrainId& id, GrainEnd end, bool has_leftovers) = 0;
 };
 
 }  // namespace goakt

@@ -149,7 +149,7 @@ Result<Pid> create_grain(const GrainKind& kind, const GrainId& id) {
   if (!parent.system->running()) return fail(ErrorCode::system_shutting_down);
   // Lanes keep the order for each cell only, and the next activation has another one.
   SpawnRequest request{&parent, GrainIdParts(id).escaped_name, kind.factory.make(),
-                       kind.spawn_options, kGrain | kDirectTell};
+                       kind.spawn_options, kGrain | kDirectTell | kArrived};
   request.spec.kind = kind.factory.kind;
   GOAKT_TRY(const Pid grain, create_unstarted(*parent.system, std::move(request)));
   ++kind.active;
@@ -256,7 +256,7 @@ void Grains::release(Cell& cell) {
   System& system = *cell.system;
   const GrainId id = grain_id_of(cell);
   // In this order, because the name is claimed again only when the table no longer has the cell.
-  if (system.ports.grains) system.ports.grains->release(id, end_of_grain(cell));
+  if (system.ports.grains) system.ports.grains->release(id, end_of_grain(cell), has_leftovers(id));
   system.names.erase(cell);
   --grain_kind_of(cell).active;
   resume(id);

@@ -8,10 +8,14 @@
 #include "goakt/actor/ports/sent_tells.h"
 #include "goakt/actor/system.h"
 
+#include <algorithm>
 #include <chrono>
+#include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 // The members of Grains that keep tells in order when a grain changes its node
 // (docs/internals/moves.md#the-order-of-tells-to-a-grain).
@@ -19,6 +23,8 @@
 namespace goakt::internal {
 
 namespace {
+
+using Purpose = FlushGrain::Purpose;
 
 // A flush ends at once if its node fails. Otherwise it may wait for a full mailbox, or for the
 // handover of a store to another datacenter. It is then sent again, with twice the timeout.
@@ -45,9 +51,29 @@ bool has_met_full_queue(const Error& error) {
 
 }  // namespace
 
-bool Grains::is_held(const Queue& queue, const Message& message, GrainSource source) {
-  if (queue.flushed_node.empty() || source == GrainSource::passed_on) return false;
-  if (!message.is<FlushGrain>()) return true;
+bool Grains::leaves_trail(const Message& message) {
+  return !RemoteAccess::is_ask(*message.get()) && !message.type().is_control &&
+         !message.is<ActivateGrain>();
+}
+
+bool Grains::needs_activation(const Message& message) {
+  const auto* const flush = message.as<FlushGrain>();
+  return flush == nullptr || flush->purpose == Purpose::new_route;
+}
+
+bool Grains::is_held(const GrainId& id, const Queue& queue, const Message& message,
+                     GrainSource source) const {
+  if (!queue.is_flushing() || source == GrainSource::left_over) return false;
+  const auto* const flush = message.as<FlushGrain>();
+  if (flush == nullptr) return queue.predecessors != 0 || source != GrainSource::passed_on;
+  if (flush->purpose == Purpose::arrival) return true;
+  const bool names_this_node = flush->node == system_.address_prefix();
+  // A successor waits only for older activations, so these flushes cannot wait in a circle.
+  if (flush->purpose == Purpose::leftovers)
+    return names_this_node && queue.predecessors != 0 && !find(id);
+  // The later tells of that node will wait here as well.
+  if (names_this_node) return false;
+  if (queue.predecessors != 0) return true;
   // Our own flush must pass, and so must that of the node for which ours may be waiting.
   const Pid sender = sender_of(message.get()->origin);
   return sender && !sender.is_local() && !sender.path().starts_with(queue.flushed_node);
@@ -55,9 +81,61 @@ bool Grains::is_held(const Queue& queue, const Message& message, GrainSource sou
 
 bool Grains::answer_flush(const Message& message) const {
   const auto* const flush = message.as<FlushGrain>();
-  if (flush == nullptr || flush->node != system_.address_prefix()) return false;
+  if (flush == nullptr) return false;
+  if (flush->purpose == Purpose::new_route && flush->node != system_.address_prefix()) return false;
   RemoteAccess::answer(message.get()->origin, Message::make<Ack>());
   return true;
+}
+
+bool Grains::has_leftovers(const GrainId& id) {
+  Shard& shard = shard_of(id);
+  MutexLock lock(shard.mutex);
+  const auto queue = shard.queues.find(id);
+  if (queue == shard.queues.end() || !system_.running()) return false;
+  const auto is_leftover = [](const Waiting& one) {
+    return one.source == GrainSource::left_over && leaves_trail(one.message);
+  };
+  return queue->second.predecessors != 0 ||
+         std::ranges::any_of(queue->second.messages, is_leftover);
+}
+
+void Grains::await_leftovers(const GrainId& id, const Address& predecessor) {
+  Shard& shard = shard_of(id);
+  MutexLock lock(shard.mutex);
+  ++shard.queues[id].predecessors;
+  begin_flush({id,
+               std::make_shared<const Address>(predecessor),
+               {Purpose::leftovers, std::string(node_prefix_of(predecessor))},
+               [this, id] { end_flush(id, Purpose::leftovers); }});
+}
+
+void Grains::follow_tells(const Address& grain, const std::set<std::string_view>& senders) {
+  const auto id = GrainId::from_path(grain.qualified_name());
+  if (!id || !system_.ports.grains) return;
+  std::vector<SentTells::Hold> holds;
+  holds.reserve(senders.size());
+  for (const std::string_view sender : senders)
+    holds.push_back(moves_of(system_).sent_tells.hold_address(sender));
+  ++followed_;
+  begin_flush({*id,
+               std::make_shared<const Address>(grain),
+               {Purpose::arrival},
+               [this, holds = std::move(holds)]() mutable {
+                 holds.clear();
+                 --followed_;
+               }});
+}
+
+void Grains::follow_trail(Shard& shard, const GrainId& id, const Message& flush) {
+  const GrainTrails::Trail* const trail = shard.trails.find(id);
+  FlushGrain next = *flush.as<FlushGrain>();
+  // Outdated trails can form a circle. Without a node to ask, the flush ends at once.
+  const bool leads_on =
+      trail != nullptr && next.node.find(node_prefix_of(**trail)) == std::string::npos;
+  next.node += system_.address_prefix();
+  begin_flush(
+      {id, leads_on ? std::make_shared<const Address>(**trail) : nullptr, std::move(next),
+       [origin = flush.get()->origin] { RemoteAccess::answer(origin, Message::make<Ack>()); }});
 }
 
 void Grains::flush_if_moved(Shard& shard, const GrainId& id, const RemoteActor* owner) {
@@ -68,13 +146,20 @@ void Grains::flush_if_moved(Shard& shard, const GrainId& id, const RemoteActor* 
   // The end of the open flush leads here again.
   if (!queue.flushed_node.empty()) return;
   const TimePoint now = system_.clock.now();
-  auto flush = std::make_shared<const Flush>(Flush{
-      id, shard.trails.take(id),
-      owner != nullptr ? std::string(node_prefix_of(owner->address)) : system_.address_prefix()});
-  queue.flushed_node = node_prefix_of(*flush->former);
+  std::string node =
+      owner != nullptr ? std::string(node_prefix_of(owner->address)) : system_.address_prefix();
+  Flush flush{id, shard.trails.take(id), {Purpose::new_route, std::move(node)}, [this, id] {
+                end_flush(id, Purpose::new_route);
+              }};
+  queue.flushed_node = node_prefix_of(*flush.former);
   // The earlier tells are about to arrive there, and the grain may move again before the next one.
   if (owner != nullptr) shard.trails.add(id, owner->address, now);
-  send_flush_after(Duration::zero(), std::move(flush), kGrainFlushTimeout);
+  begin_flush(std::move(flush));
+}
+
+void Grains::begin_flush(Flush flush) {
+  send_flush_after(Duration::zero(), std::make_shared<const Flush>(std::move(flush)),
+                   kGrainFlushTimeout);
 }
 
 void Grains::send_flush_after(Duration delay, std::shared_ptr<const Flush> flush,
@@ -84,18 +169,19 @@ void Grains::send_flush_after(Duration delay, std::shared_ptr<const Flush> flush
     // The flush must follow the tells that other threads are sending.
     if (flush->former.use_count() > 1)
       return send_flush_after(kSendingPollInterval, flush, timeout);
-    const Pid former = system_.ports.grains->former_handle(*flush->former);
-    if (!former) return end_flush(flush->id);
+    const Pid former = flush->former ? system_.ports.grains->former_handle(*flush->former) : Pid();
+    if (!former) return flush->on_end();
     // Each node on the way may end the ask a little before its deadline.
     const TimePoint overdue = system_.clock.now() + timeout / 2;
     const auto on_reply = [this, flush, timeout, overdue](const Result<Message>& reply) {
       if (!reply && has_met_full_queue(reply.error()))
         return send_flush_after(kGrainFlushRetryDelay, flush, timeout);
-      if (!reply && system_.clock.now() >= overdue)
+      // The others do not wait in a mailbox, so no backlog explains such a delay.
+      if (!reply && system_.clock.now() >= overdue && flush->message.purpose == Purpose::new_route)
         return send_flush_after(kGrainFlushRetryDelay, flush, 2 * timeout);
-      end_flush(flush->id);
+      flush->on_end();
     };
-    runtime.ask_async(former, Message::make<FlushGrain>(flush->node), activator_of(flush->id),
+    runtime.ask_async(former, Message::make<FlushGrain>(flush->message), activator_of(flush->id),
                       timeout, on_reply);
   });
 }
@@ -123,12 +209,20 @@ bool Grains::awaits_tells(Cell& cell) {
   return true;
 }
 
-void Grains::end_flush(const GrainId& id) {
+void Grains::end_flush(const GrainId& id, Purpose purpose) {
   Shard& shard = shard_of(id);
   MutexLock lock(shard.mutex);
   const auto queue = shard.queues.find(id);
   if (queue == shard.queues.end()) return;  // The system has stopped.
-  queue->second.flushed_node.clear();
+  if (purpose == Purpose::leftovers) {
+    --queue->second.predecessors;
+  } else {
+    queue->second.flushed_node.clear();
+    // The tells that this flush has followed precede those that have waited for it.
+    std::ranges::stable_partition(queue->second.messages, [](const Waiting& one) {
+      return one.source == GrainSource::passed_on || one.source == GrainSource::left_over;
+    });
+  }
   const Pid actor = find(id);
   const bool is_waiting = RemoteAccess::held_grain(actor).has_value();
   lock.unlock();

@@ -71,10 +71,10 @@ bool has_expired(const Message& message) {
   return is_expired_ask(*message.get());
 }
 
-// Returns true if later messages of the same sender must not overtake this one.
-bool leaves_trail(const Message& message) {
-  return !RemoteAccess::is_ask(*message.get()) && !message.type().is_control &&
-         !message.is<ActivateGrain>();
+// Returns how to send on a message that this node has accepted.
+RouteMethod method_for_accepted(GrainSource source) {
+  if (source == GrainSource::this_node) return &RemoteRoute::deliver_held;
+  return source == GrainSource::left_over ? &RemoteRoute::pass_on_leftover : &RemoteRoute::pass_on;
 }
 
 // Returns the indexes of a durable kind.
@@ -241,10 +241,11 @@ Status Grains::route(const GrainId& id, Message message, GrainSource source, Ref
     const GrainTrails::Trail* trail = owner ? shard.trails.find(id) : nullptr;
     const bool has_moved = trail != nullptr && (*trail)->host_port() != owner->address.host_port();
     // After the end of a flush, the messages that it has held still wait for the grain's turn.
-    const bool is_flushing = has_queue && !queue->second.flushed_node.empty();
+    const bool is_flushing = has_queue && queue->second.is_flushing();
     const bool must_wait =
         RemoteAccess::held_grain(actor) &&
-        (is_flushing ? is_held(queue->second, message, source) : source != GrainSource::passed_on);
+        (is_flushing && message.is<FlushGrain>() ? is_held(id, queue->second, message, source)
+                                                 : source != GrainSource::left_over);
     if (accepts_messages(actor) && !must_wait) {
       lock.unlock();
       if (answer_flush(message)) return {};
@@ -258,7 +259,7 @@ Status Grains::route(const GrainId& id, Message message, GrainSource source, Ref
       lock.unlock();
       if (!cached.is_confirmed) return ask_unconfirmed(*owner, std::move(message));
       const RouteMethod method =
-          source == GrainSource::this_node ? &RemoteRoute::deliver : &RemoteRoute::pass_on;
+          source == GrainSource::this_node ? &RemoteRoute::deliver : method_for_accepted(source);
       return send_or_dead_letter(system_, *owner->route, method, owner->address, message.release());
     } else if (Status admitted = admit_lookup(system_, find_kind(GrainIdParts(id).kind), message);
                !admitted) {
@@ -311,9 +312,9 @@ std::vector<Grains::Waiting> Grains::take_waiting(Shard& shard, const GrainId& i
   const auto is_over = [](const Waiting& one) { return has_expired(one.message); };
   if (const std::size_t expired = std::erase_if(messages, is_over))
     system_.expired_asks.fetch_add(expired, std::memory_order_relaxed);
-  if (cause != nullptr || !queue.flushed_node.empty()) {
+  if (cause != nullptr || queue.is_flushing()) {
     for (Waiting& one : std::exchange(messages, {})) {
-      const bool stays = is_held(queue, one.message, one.source) ||
+      const bool stays = is_held(id, queue, one.message, one.source) ||
                          (cause != nullptr &&
                           cause_of_activation(one.message).message_type != cause->message_type);
       (stays ? queue.messages : messages).push_back(std::move(one));
@@ -330,7 +331,7 @@ void Grains::take_back(const GrainId& id, std::vector<Message> mailbox) {
   messages.reserve(mailbox.size());
   for (Message& message : mailbox) {
     auto hold = moves_of(system_).sent_tells.hold(message);
-    messages.push_back({std::move(message), GrainSource::passed_on, std::move(hold)});
+    messages.push_back({std::move(message), GrainSource::left_over, std::move(hold)});
   }
   Shard& shard = shard_of(id);
   MutexLock lock(shard.mutex);
@@ -371,10 +372,10 @@ void Grains::resume(const GrainId& id, bool locates_here) {
   const auto queue = shard.queues.find(id);
   if (queue == shard.queues.end() || queue->second.is_locating) return;
   const auto may_leave = [&](const Waiting& one) {
-    return !is_held(queue->second, one.message, one.source);
+    return !is_held(id, queue->second, one.message, one.source);
   };
   // The end of a flush calls this again.
-  if (!queue->second.flushed_node.empty() &&
+  if (queue->second.is_flushing() &&
       (find(id) || std::ranges::none_of(queue->second.messages, may_leave)))
     return;
   // The mailbox of a grain that has set a cause is yet to come.
@@ -427,12 +428,15 @@ void Grains::locate(const GrainId& id, LookupBacklog& backlog) {
   std::optional<ActivationCause> cause;
   if (const auto queue = shard.queues.find(id); queue != shard.queues.end()) {
     const std::vector<Waiting>& messages = queue->second.messages;
-    const auto first = std::ranges::find_if_not(messages, has_expired, &Waiting::message);
+    const auto first = std::ranges::find_if(messages, [](const Waiting& one) {
+      return !has_expired(one.message) && needs_activation(one.message);
+    });
     if (first != messages.end())
       cause =
           std::exchange(queue->second.next_cause, {}).value_or(cause_of_activation(first->message));
   }
-  if (!cause) take_waiting(shard, id);
+  if (!cause)
+    for (const Waiting& flush : take_waiting(shard, id)) follow_trail(shard, id, flush.message);
   lock.unlock();
   if (!cause) return on_located(id, backlog, {}, GrainDirectory::Owner());
   const auto& directory = system_.ports.grains;
@@ -454,8 +458,7 @@ void Grains::pass_on(const RemoteActor& owner, Waiting waiting) {
   const Pid sender = sender_of(message.get()->origin);
   if (!sender.is_local() || sender.is_system())
     forwarders_of(system_).note_message(message.get()->origin);
-  const RouteMethod method =
-      waiting.source == GrainSource::this_node ? &RemoteRoute::deliver_held : &RemoteRoute::pass_on;
+  const RouteMethod method = method_for_accepted(waiting.source);
   static_cast<void>(
       send_or_dead_letter(system_, *owner.route, method, owner.address, message.release()));
 }
@@ -499,11 +502,13 @@ void Grains::on_located(const GrainId& id, LookupBacklog& backlog, const Activat
 
 // -- Activations
 
-Result<Pid> Grains::activate(const GrainId& id, const ActivationCause& cause) {
+Result<Pid> Grains::activate(const GrainId& id, const ActivationCause& cause,
+                             const std::optional<Address>& predecessor) {
   const GrainKind& kind = *find_kind(GrainIdParts(id).kind);
   GOAKT_CHECK(admit_activation(kind, id, cause));
   GOAKT_TRY(const Pid actor, create_grain(kind, id));
   Cell& cell = *PidAccess::cell(actor);
+  if (predecessor) await_leftovers(id, *predecessor);
   open_mailbox(id, cell);
   release_turn(cell);
   keep_within_limit(kind);
@@ -530,7 +535,7 @@ void Grains::open_mailbox(const GrainId& id, Cell& cell) {
     lock.lock();
   }
   const auto queue = shard.queues.find(id);
-  if (queue != shard.queues.end() && !queue->second.flushed_node.empty())
+  if (queue != shard.queues.end() && queue->second.is_flushing())
     cell.flags.fetch_or(kArrived, std::memory_order_relaxed);
   else if (cell.has(kArrived))
     cell.flags.fetch_and(~std::uint32_t{kArrived}, std::memory_order_release);

@@ -7,6 +7,7 @@
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/messages.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
@@ -17,6 +18,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -32,7 +34,8 @@ namespace goakt::internal {
 // a grain is deactivated, the messages left in its mailbox also move to its waiting queue.
 //
 // If a grain is found on another node than the one to which this node has sent its last tells, new
-// messages are held in the queue until a FlushGrain has followed those tells.
+// messages are held in the queue until a FlushGrain has followed those tells. A new activation does
+// the same for the tells that its predecessor has left over on another node.
 //
 // Invariant: while a grain's mailbox accepts messages, its waiting queue is empty, or its cell has
 // the flag kArrived. So a new message cannot overtake an older one. Thread-safe.
@@ -59,14 +62,16 @@ class Grains final : public GrainHooks {
   Pid find_active(const GrainId& id) const override;
   Status send(const GrainId& id, Message message, Refused then) override;
   Status route(const GrainId& id, Message message, GrainSource source) override;
+  void follow_tells(const Address& grain, const std::set<std::string_view>& senders) override;
   Duration activation_timeout(const GrainId& id) const override;
 
-  bool has_waiting_messages() const { return waiting_ != 0; }
+  bool has_waiting_messages() const { return waiting_ != 0 || followed_ != 0; }
 
   // -- Activations
 
   // See GrainAccess::activate.
-  Result<Pid> activate(const GrainId& id, const ActivationCause& cause);
+  Result<Pid> activate(const GrainId& id, const ActivationCause& cause,
+                       const std::optional<Address>& predecessor = {});
   void evict_idle() override;
   void deactivate(Cell& cell) override;
   bool pass_to_newer_member(Cell& cell, Envelope* message) override;
@@ -111,14 +116,19 @@ class Grains final : public GrainHooks {
     std::vector<Waiting> messages;
     // The node through which a flush is following earlier tells, or empty.
     std::string flushed_node = {};
+    // The number of former activations whose leftovers a flush is following.
+    int predecessors = 0;
     bool is_locating = false;  // or waits for its turn to be
     std::optional<ActivationCause> next_cause = {};
+
+    bool is_flushing() const { return !flushed_node.empty() || predecessors != 0; }
   };
 
   struct Flush {
     GrainId id;
-    GrainTrails::Trail former;
-    std::string node;  // for FlushGrain
+    GrainTrails::Trail former;  // may be null
+    FlushGrain message;
+    std::function<void()> on_end;
   };
 
   struct alignas(64) Shard {
@@ -166,15 +176,27 @@ class Grains final : public GrainHooks {
   // -- The order of tells (grain_order.cc)
 
   // Returns true if the message has to wait for the end of a flush.
-  static bool is_held(const Queue& queue, const Message& message, GrainSource source);
+  bool is_held(const GrainId& id, const Queue& queue, const Message& message,
+               GrainSource source) const;
+  // Returns true if later messages of the same sender must not overtake this one.
+  static bool leaves_trail(const Message& message);
+  // Returns false for a flush that only goes where earlier tells have gone.
+  static bool needs_activation(const Message& message);
+  // Sends such a flush along the trail of a grain that is not active here, or ends it.
+  void follow_trail(Shard& shard, const GrainId& id, const Message& flush)
+      GOAKT_REQUIRES(shard.mutex);
+  // Returns true if the next activation of a grain that has ended here has to wait for this node.
+  bool has_leftovers(const GrainId& id);
+  void await_leftovers(const GrainId& id, const Address& predecessor);
   // For a message that has reached the grain. Returns true if it is a flush that ends here.
   bool answer_flush(const Message& message) const;
   // Begins a flush if the last tells went to another node than that of `owner`, which is null for
   // this node.
   void flush_if_moved(Shard& shard, const GrainId& id, const RemoteActor* owner)
       GOAKT_REQUIRES(shard.mutex);
+  void begin_flush(Flush flush);
   void send_flush_after(Duration delay, std::shared_ptr<const Flush> flush, Duration timeout);
-  void end_flush(const GrainId& id);
+  void end_flush(const GrainId& id, FlushGrain::Purpose purpose);
 
   System& system_;
   Mutex kinds_mutex_;
@@ -184,7 +206,8 @@ class Grains final : public GrainHooks {
 
   std::array<Shard, 64> shards_;
   std::atomic<std::size_t> waiting_{0};
-  LookupBacklog foreign_backlog_;  // for all kinds that this node lacks
+  std::atomic<std::size_t> followed_{0};  // the open flushes of follow_tells()
+  LookupBacklog foreign_backlog_;         // for all kinds that this node lacks
 };
 
 inline Grains& grains_of(const System& system) {

@@ -199,7 +199,7 @@ bool follow_grain(const Pid& to, Envelope* message, const Error& refusal) {
   const auto grain = is_ending ? grain_of(to) : std::nullopt;
   if (!grain) return false;
   static_cast<void>(PidAccess::cell(to)->system->hooks.grains->route(*grain, Message(message),
-                                                                     GrainSource::passed_on));
+                                                                     GrainSource::left_over));
   return true;
 }
 

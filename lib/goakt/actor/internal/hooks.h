@@ -2,10 +2,12 @@
 
 #include "goakt/actor/internal/completion.h"
 #include "goakt/actor/message/envelope.h"
+#include "goakt/actor/message/grain_source.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/ports/endpoint.h"
 #include "goakt/actor/ports/stored_hooks.h"
 #include "goakt/actor/task.h"
+#include "goakt/base/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/result.h"
@@ -17,6 +19,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -138,13 +141,6 @@ enum class Refused : std::uint8_t {
 
 // -- Grains: messages to a GrainId, and cells with the flag kGrain
 
-// Where a message for a grain comes from.
-enum class GrainSource : std::uint8_t {
-  this_node,
-  other_node,  // that of its sender
-  passed_on,   // a mailbox of the grain, or a node between the sender's and this one
-};
-
 // The interface through which the actor runtime finds grains and sends messages to them.
 class GrainHooks : public Feature {
  public:
@@ -155,6 +151,8 @@ class GrainHooks : public Feature {
   virtual Status send(const GrainId& id, Message message, Refused then) = 0;
   // As send() with Refused::dead_letter, for a grain that was not found to be active. Never blocks.
   virtual Status route(const GrainId& id, Message message, GrainSource source) = 0;
+  // See RemoteAccess::follow_tells.
+  virtual void follow_tells(const Address& grain, const std::set<std::string_view>& senders) = 0;
   // Returns how long an activation may take. For a kind that this node lacks, that is the default.
   virtual Duration activation_timeout(const GrainId& id) const = 0;
 

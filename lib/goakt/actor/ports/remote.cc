@@ -71,17 +71,29 @@ Status RemoteAccess::tell(RefView to, Message message, const Pid& from) const {
 }
 
 void RemoteAccess::accept_tell(const GrainId& to, Message message, const Pid& from,
-                               bool is_passed_on) const {
+                               GrainSource source) const {
   message.get()->origin = internal::origin_of_actor(from);
-  static_cast<void>(system_.hooks.grains->route(
-      to, std::move(message),
-      is_passed_on ? internal::GrainSource::passed_on : internal::GrainSource::other_node));
+  static_cast<void>(system_.hooks.grains->route(to, std::move(message), source));
 }
 
 std::optional<GrainId> RemoteAccess::held_grain(const Pid& actor) {
   const internal::Cell* const cell = internal::PidAccess::cell(actor);
   if (cell == nullptr || !cell->has(internal::kArrived)) return std::nullopt;
   return internal::grain_of(actor);
+}
+
+bool RemoteAccess::is_ended_grain(const Pid& actor) {
+  using internal::kGrain;
+  constexpr std::uint32_t kAlive =
+      internal::kRunning | internal::kSuspended | internal::kStarting | internal::kRestarting;
+  const internal::Cell* const cell = internal::PidAccess::cell(actor);
+  return cell != nullptr &&
+         (cell->flags.load(std::memory_order_acquire) & (kGrain | kAlive)) == kGrain;
+}
+
+void RemoteAccess::follow_tells(const Address& grain,
+                                const std::set<std::string_view>& senders) const {
+  system_.hooks.grains->follow_tells(grain, senders);
 }
 
 void RemoteAccess::tell_urgently(const Pid& to, Message message, const Pid& from) const {
@@ -103,8 +115,8 @@ void deliver_opened_ask(internal::System& system, RefView to, Message message,
   message.get()->origin = origin;
   const internal::NonBlockingScope non_blocking;
   if (to.grain() != nullptr && message.is<internal::FlushGrain>())
-    return static_cast<void>(system.hooks.grains->route(*to.grain(), std::move(message),
-                                                        internal::GrainSource::other_node));
+    return static_cast<void>(
+        system.hooks.grains->route(*to.grain(), std::move(message), GrainSource::other_node));
   Status sent = actor != nullptr && internal::is_starting(*actor)
                     ? internal::deliver_early(*actor, message)
                     : internal::deliver(system, to, message.release());

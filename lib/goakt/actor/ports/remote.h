@@ -2,6 +2,7 @@
 
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/message/envelope.h"
+#include "goakt/actor/message/grain_source.h"
 #include "goakt/actor/message/remote_actor.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/ports/local_actors.h"
@@ -22,6 +23,7 @@
 #include <initializer_list>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -70,9 +72,13 @@ class RemoteRoute {
   // cannot react to back-pressure any more, so limits of queues do not apply.
   virtual Status deliver_held(const Address& to, Envelope* message) { return deliver(to, message); }
 
-  // As deliver_held(), for a tell to a grain that has come from another node or from the grain's
-  // mailbox. The receiving node is told so, because such a tell is older than those of its senders.
+  // As deliver_held(), for a tell to a grain. The receiving node is told that it has the source
+  // `passed_on` or `left_over`, because such a tell is older than those of its senders.
   virtual Status pass_on(const Address& to, Envelope* message) { return deliver_held(to, message); }
+
+  virtual Status pass_on_leftover(const Address& to, Envelope* message) {
+    return deliver_held(to, message);
+  }
 
   // As deliver(), for an ask that may have another receiver. If the node has no actor at `to`, the
   // ask stays open and goes to `on_missing`, on any thread. That node does not pass the ask on to
@@ -207,11 +213,16 @@ class GOAKT_INTERNAL_API RemoteAccess {
   // As ReceiveContext::try_tell of the actor `from`. Never blocks, as ask(). A message that a grain
   // refuses also becomes a dead letter.
   Status tell(RefView to, Message message, const Pid& from) const;
-  // The same for a tell that has come from another node. `is_passed_on`: see RemoteRoute::pass_on.
-  void accept_tell(const GrainId& to, Message message, const Pid& from, bool is_passed_on) const;
-  // Returns the id of a local grain whose new messages wait for earlier ones that this node has
-  // sent to its former node. They must be sent to the id instead of the handle.
+  // The same for a tell that has come from another node.
+  void accept_tell(const GrainId& to, Message message, const Pid& from, GrainSource source) const;
+  // Returns the id of a local grain whose new messages wait for earlier ones from another node.
+  // They must be sent to the id instead of the handle.
   static std::optional<GrainId> held_grain(const Pid& actor);
+  // Returns true for a local grain that has ended, so that its messages go to its next activation.
+  static bool is_ended_grain(const Pid& actor);
+  // The node of `grain` has accepted tells from these addresses, but not into the grain's mailbox.
+  // Until they are there, neither those senders nor this node leave.
+  void follow_tells(const Address& grain, const std::set<std::string_view>& senders) const;
   // As tell(), for a message that a full queue to another node must not refuse. The sender must
   // limit the number of these.
   void tell_urgently(const Pid& to, Message message, const Pid& from) const;

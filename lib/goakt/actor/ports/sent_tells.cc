@@ -42,7 +42,15 @@ SentTells::Sender& SentTells::entry_of(const std::string& sender) {
 }
 
 SentTells::Hold SentTells::hold(const Message& message) {
-  const std::string sender = name_of_sender(*message.get());
+  return hold_name(name_of_sender(*message.get()));
+}
+
+SentTells::Hold SentTells::hold_address(std::string_view sender) {
+  if (!sender.starts_with(system_.address_prefix())) return nullptr;
+  return hold_name(std::string(top_level_path(exact_name(sender))));
+}
+
+SentTells::Hold SentTells::hold_name(const std::string& sender) {
   if (sender.empty()) return nullptr;
   const MutexLock lock(mutex_);
   Sender& entry = entry_of(sender);
@@ -88,14 +96,18 @@ std::vector<std::string> SentTells::moving_receivers_of(const std::string& sende
 TellMark::TellMark(const Cell& top) : system_(top.system), sender_(tree_path_of(top)) {}
 
 bool TellMark::is_reached() {
+  const Moves& moves = moves_of(*system_);
   if (!have_arrived_) {
-    const Moves& moves = moves_of(*system_);
     const auto services = moves.services();
     if (!services) return true;
     if (moves.sent_tells.is_held(sender_)) return false;
     have_arrived_ = services->mark_tells(sender_);
   }
-  return have_arrived_();
+  if (!have_arrived_()) return false;
+  // The acknowledgements may have shown that some of them still wait for their grains.
+  if (!moves.sent_tells.is_held(sender_)) return true;
+  have_arrived_ = nullptr;
+  return false;
 }
 
 }  // namespace goakt::internal

@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace goakt::internal {
@@ -17,9 +18,9 @@ namespace goakt::internal {
 class System;
 struct Cell;
 
-// Records where the tells of this node's actors wait on this node, so that a sender which moves
-// does not overtake them (docs/internals/moves.md#the-tells-of-a-sender-that-moves). A sender is a
-// whole tree, or a grain with its children, and is named by its top_level_path(). Thread-safe.
+// Records where the tells of this node's actors wait outside a mailbox, so that a sender which
+// moves does not overtake them (docs/internals/moves.md#the-tells-of-a-sender-that-moves). A sender
+// is a whole tree, or a grain with its children, and is named by its top_level_path(). Thread-safe.
 class SentTells {
  public:
   // Keeps the sender from leaving this node while it exists.
@@ -30,6 +31,8 @@ class SentTells {
   // For a message that waits for its receiver to be found. Returns null unless it is a tell of a
   // sender that may move.
   Hold hold(const Message& message);
+  // For a tell that waits on another node. Returns null unless that address is one of this node.
+  Hold hold_address(std::string_view sender);
   bool is_held(const std::string& sender) const;
 
   // For a message to an actor that is moving. Its sender cannot wait for it, because the receiver
@@ -49,6 +52,7 @@ class SentTells {
 
   // Returns an empty text if the order of that message does not depend on a move.
   std::string name_of_sender(const Envelope& message) const;
+  Hold hold_name(const std::string& sender);
   Sender& entry_of(const std::string& sender) GOAKT_REQUIRES(mutex_);
 
   System& system_;

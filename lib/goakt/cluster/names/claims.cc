@@ -20,9 +20,17 @@ Error outdated_move() {
 // Returns the record with which any node may start the actor; empty if it need not run.
 std::string ownerless(const std::string& value) {
   auto record = ActorRecord::decode(value);
-  if (!record->must_run()) return {};
+  if (!record->must_run() && !record->has_leftovers) return {};
   record->owner.number = NodeSession::kNone;
   return record->encode();
+}
+
+// The same for a grain whose node passes on its mailbox.
+std::string with_leftovers(const std::string& value, bool may_stay_eager) {
+  auto record = ActorRecord::decode(value);
+  record->has_leftovers = true;
+  record->is_eager = record->is_eager && may_stay_eager;
+  return ownerless(record->encode());
 }
 
 // An actor of the same name and kind continues the former one, whoever spawns it.
@@ -197,9 +205,14 @@ coro::Task<Result<Expected>> Claims::displace(const std::string& name, Name& cla
                                         : unexpected(errors::actor_already_exists(name));
     // The losing side of a split may offer its duplicate of an actor that still runs. And
     // sessions in the map expire by a wall clock, whose jump says nothing about a member.
-    if (is_store_lossy() &&
-        (record->owner.number == NodeSession::kNone || options_.is_of_peer(record->owner)))
-      GOAKT_CO_CHECK(co_await admit(name, claim.last_version, true));
+    const bool is_ownerless = record->owner.number == NodeSession::kNone;
+    const bool may_run = is_store_lossy() &&
+                         (is_ownerless ? record->must_run() : options_.is_of_peer(record->owner));
+    if (may_run) GOAKT_CO_CHECK(co_await admit(name, claim.last_version, true));
+    if (record->has_leftovers) {
+      MutexLock uses(uses_mutex_);
+      claim.predecessor = std::make_shared<const Address>(record->address);
+    }
     claim.value = continuing(*record, claim.value);
     if (mode != Mode::take_back) {
       co_await note_takeover(claim, *record);
@@ -293,6 +306,12 @@ coro::Task<Status> Claims::release(std::string name, Reason reason) {
   co_return co_await released;
 }
 
+coro::Task<Status> Claims::release_with_leftovers(std::string name, Reason reason) {
+  if (const auto found = names_.find(name); found != names_.end())
+    found->second.has_leftovers = true;
+  return release(std::move(name), reason);
+}
+
 coro::Task<> Claims::give_up(std::string name, Name& claim) {
   GOAKT_ASSERT(claim.state == State::held && claim.release);
   claim.state = State::releasing;
@@ -300,6 +319,8 @@ coro::Task<> Claims::give_up(std::string name, Name& claim) {
   if (claim.release == Reason::start_failed) successor = claim.fallback;
   if (claim.release == Reason::offered || claim.release == Reason::node_stopping)
     successor = ownerless(claim.value);
+  if (claim.has_leftovers)
+    successor = with_leftovers(claim.value, claim.release != Reason::stopped);
   const std::string held = claim.value;
   for (;;) {
     const Expected own(claim.version, claim.value);
@@ -426,6 +447,13 @@ NameUse Claims::use_of(const std::string& name, Version version) const {
   if (moving_version(name) > version) return NameUse::held;
   const auto found = names_.find(name);
   return found == names_.end() ? NameUse::none : found->second.use;
+}
+
+std::optional<Address> Claims::predecessor_of(const std::string& name) const {
+  MutexLock uses(uses_mutex_);
+  const auto found = names_.find(name);
+  if (found == names_.end() || !found->second.predecessor) return std::nullopt;
+  return *found->second.predecessor;
 }
 
 std::optional<Address> Claims::address_of(const std::string& name) const {

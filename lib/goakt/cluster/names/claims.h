@@ -12,6 +12,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -91,6 +92,9 @@ class GOAKT_INTERNAL_API Claims {
   coro::Task<Status> adopt(ActorRecord record);
   // Returns the result of the first attempt. A failed one is repeated until it succeeds.
   coro::Task<Status> release(std::string name, Reason reason);
+  // The same for a grain whose unhandled tells this node passes on. A record without an owner
+  // remains in any case, so that the next claim gets a predecessor_of().
+  coro::Task<Status> release_with_leftovers(std::string name, Reason reason);
   // Refuses further claims and releases all names. The records of what must run remain.
   coro::Task<> release_all();
 
@@ -117,8 +121,11 @@ class GOAKT_INTERNAL_API Claims {
   // Tells a member whether this node has an actor of that name. `version` is that of the last
   // record of the member's actor, or 0 for a new one. The source of a move uses the name until the
   // outcome is known, unless the member continues the moving actor: its version is then no older.
-  // Only this function may be called outside the strand, so that heartbeats do not wait for it.
+  // It may be called outside the strand, so that heartbeats do not wait for it.
   NameUse use_of(const std::string& name, Version version) const;
+  // Returns the address in the record with leftovers that the claim of a grain has replaced. It may
+  // be called outside the strand, too.
+  std::optional<Address> predecessor_of(const std::string& name) const;
 
   // Returns the names of the singletons that start or run on this node, or are moving from it.
   std::vector<std::string> singletons() const { return {singletons_.begin(), singletons_.end()}; }
@@ -172,6 +179,7 @@ class GOAKT_INTERNAL_API Claims {
     // What use_of() reports.
     NameUse use = NameUse::claiming;
     bool is_leaving = false;
+    bool has_leftovers = false;
     // The session has expired since the record was written, so another node may own the name.
     bool is_disputed = false;
     // The encoded record, and its version in the current store; 0 if that is another store.
@@ -181,6 +189,8 @@ class GOAKT_INTERNAL_API Claims {
     Version last_version = 0;
     // The record to restore if the actor does not start; empty if there is none.
     std::string fallback = {};
+    // What predecessor_of() reports. Few claims have one.
+    std::shared_ptr<const Address> predecessor = {};
     coro::Waiters<void> released = {};
     // That of the record with which the name was last held.
     RecordChecksums::Share share = {};
@@ -268,8 +278,8 @@ class GOAKT_INTERNAL_API Claims {
   Session& session_;
   const Options options_;
 
-  // Is held by use_of(), and for each change of what it reads: the keys of `names_`, their `use`,
-  // and `kept_`.
+  // Is held by use_of() and predecessor_of(), and for each change of what they read: the keys of
+  // `names_`, their `use` and `predecessor`, and `kept_`.
   mutable Mutex uses_mutex_;
   std::unordered_map<std::string, Name> names_;
   // Names whose records remain without a claim: with their version if the actor is moving, or with

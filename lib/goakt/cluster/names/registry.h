@@ -162,6 +162,10 @@ class GOAKT_INTERNAL_API Registry {
     return claims_.use_of(name, version);
   }
 
+  std::optional<Address> predecessor_of(const std::string& name) const {
+    return claims_.predecessor_of(name);
+  }
+
   // Returns true if RegistryOptions::members has that node.
   bool is_member(const NodeAddress& node) const;
   // Drops the resolved addresses of a node that has left the cluster.

@@ -6,6 +6,7 @@
 #include "goakt/cluster/timing.h"
 
 #include <algorithm>
+#include <chrono>
 #include <optional>
 #include <string>
 #include <utility>
@@ -49,6 +50,22 @@ void OrphanedGrains::watch(const NodeSession& owner) {
   if (std::ranges::none_of(watched_, is_owner)) watched_.push_back({owner, state_of(owner)});
 }
 
+bool OrphanedGrains::awaits_claim(const StoreEntry& entry, const ActorRecord& record,
+                                  Sweep& found) const {
+  // The leftovers cause that claim themselves, unless the activation fails.
+  constexpr Duration kLeftoversLifetime = std::chrono::minutes(1);
+  const auto is_its_node = [&](const NodeSession& one) {
+    return one.is_same_process(record.owner);
+  };
+  if (!record.has_leftovers || std::ranges::none_of(sessions_, is_its_node)) return false;
+  const TimePoint now = coro::Strand::current().now();
+  const std::pair key(entry.key, entry.version);
+  const auto earlier = with_leftovers_.find(key);
+  const TimePoint since = earlier != with_leftovers_.end() ? earlier->second : now;
+  found.with_leftovers.emplace(key, since);
+  return now < since + kLeftoversLifetime;
+}
+
 coro::Task<> OrphanedGrains::run() {
   is_running_ = true;
   while (std::exchange(is_due_, false)) {
@@ -75,6 +92,7 @@ coro::Task<Result<std::size_t>> OrphanedGrains::sweep() {
     status = std::move(read);
     ++failures;
   }
+  with_leftovers_ = std::move(found.with_leftovers);
   // Last, because this takes long if the node had many grains.
   GOAKT_CO_CHECK(co_await remove(std::move(found.removals)));
   GOAKT_CO_CHECK(std::move(status));
@@ -113,7 +131,8 @@ coro::Task<Status> OrphanedGrains::examine(const StorePage& page, Sweep& found) 
     if (!needs_successor(state) || (state == OwnerState::cut_off && !record->is_eager)) {
       ++found.in_vain;
     } else if (!record->is_eager) {
-      found.removals.push_back({.key = entry.key, .version = entry.version});
+      if (!awaits_claim(entry, *record, found))
+        found.removals.push_back({.key = entry.key, .version = entry.version});
     } else {
       // The record of an eager grain remains until its claim replaces it, so that it is not
       // forgotten. No claim replaces that of a Go node, however.

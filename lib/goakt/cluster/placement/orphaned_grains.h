@@ -11,7 +11,10 @@
 
 #include <cstddef>
 #include <functional>
+#include <map>
+#include <string>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 namespace goakt::cluster {
@@ -49,6 +52,9 @@ class OrphanedGrains {
  private:
   using Removals = std::vector<DepartedGoNodes::Change>;
 
+  // When records with leftovers were first seen, by their keys and versions.
+  using Observations = std::map<std::pair<std::string, Version>, TimePoint>;
+
   // The working state of one scan of the registry, which looks for the records of grains on failed
   // nodes.
   struct Sweep {
@@ -59,6 +65,7 @@ class OrphanedGrains {
     Removals removals = {};
     // The records that were read although their nodes live.
     std::size_t in_vain = 0;
+    Observations with_leftovers = {};
   };
 
   struct Watched {
@@ -69,6 +76,8 @@ class OrphanedGrains {
   void set_sessions(std::vector<NodeSession> sessions);
   OwnerState state_of(const NodeSession& owner);
   void watch(const NodeSession& owner);
+  // Returns true if the next activation of the grain may still need that record without an owner.
+  bool awaits_claim(const StoreEntry& entry, const ActorRecord& record, Sweep& found) const;
   coro::Task<> run();
   // Returns Sweep::in_vain.
   coro::Task<Result<std::size_t>> sweep();
@@ -85,6 +94,7 @@ class OrphanedGrains {
   bool has_go_nodes_ = false;
   // The processes that may have records, and were not gone at the last update.
   std::vector<Watched> watched_;
+  Observations with_leftovers_;  // in the last sweep
   bool is_due_ = true;
   bool is_running_ = false;
   // When a sweep is due without a failure.

@@ -60,6 +60,7 @@ std::string encode_grain(const ActorRecord& record) {
     grain.set_incarnation_id(record.address.incarnation().to_string());
     grain.set_owner_birthdate(record.owner.birthdate);
     grain.set_owner_session(record.owner.number);
+    grain.set_has_leftovers(record.has_leftovers);
     write_takeovers(record.takeovers, grain);
   }
   return grain.SerializeAsString();
@@ -83,6 +84,7 @@ std::optional<ActorRecord> decode_grain(std::string_view bytes) {
     record.owner.birthdate = from.owner_birthdate();
     record.owner.number = from.owner_session();
     record.takeovers = read_takeovers(from);
+    record.has_leftovers = from.has_leftovers();
   }
   return record;
 }

@@ -83,6 +83,8 @@ struct ActorRecord {
   bool needs_go = false;
   // See GrainOptions::eager.
   bool is_eager = false;
+  // The record of a grain without an owner: its node still passes on the tells of its mailbox.
+  bool has_leftovers = false;
 
   bool is_grain() const { return address.parent_name().starts_with(GrainId::kPathPrefix); }
 

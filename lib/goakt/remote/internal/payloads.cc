@@ -6,7 +6,9 @@
 #include "goakt/remote/wire/belongings.h"
 #include "goakt/remote/wire/sentinel.h"
 
+#include <array>
 #include <chrono>
+#include <cstddef>
 #include <string>
 #include <utility>
 #include <variant>
@@ -23,7 +25,10 @@ constexpr std::string_view kWakeUpName = "goakt::WakeUp";
 constexpr std::string_view kActivatePayload("\0\0\0\x1c\0\0\0\x14goakt::ActivateGrain", 28);
 constexpr std::string_view kWatchPayload("\0\0\0\x23\0\0\0\x1bgoakt::internal::WatchGrain", 35);
 constexpr std::string_view kWatchReplyName = "goakt::internal::WatchGrainReply";
-constexpr std::string_view kFlushName = "goakt::internal::FlushGrain";
+// By FlushGrain::Purpose.
+constexpr std::array<std::string_view, 3> kFlushNames = {"goakt::internal::FlushGrain",
+                                                         "goakt::internal::FlushLeftovers",
+                                                         "goakt::internal::FlushArrival"};
 constexpr std::string_view kMovedTimersName = "goakt::internal::MovedTimers";
 
 Result<wire::OutgoingPayload> encode_moved_timers(const goakt::internal::MovedTimers& moved) {
@@ -63,7 +68,8 @@ Result<wire::OutgoingPayload> encode(const wire::Serializers& serializers, const
   if (const auto* reply = message.as<goakt::internal::WatchGrainReply>())
     return wire::OutgoingPayload::named_view(kWatchReplyName, reply->activation);
   if (const auto* flush = message.as<goakt::internal::FlushGrain>())
-    return wire::OutgoingPayload::named_view(kFlushName, flush->node);
+    return wire::OutgoingPayload::named_view(
+        kFlushNames.at(static_cast<std::size_t>(flush->purpose)), flush->node);
   if (const auto* moved = message.as<goakt::internal::MovedTimers>())
     return encode_moved_timers(*moved);
   if (message.is<PoisonPill>()) return wire::encode(wire::PoisonPill());
@@ -88,8 +94,11 @@ Result<Message> decode(const wire::Serializers& serializers, std::string_view pa
     if (named->type_name == kMovedTimersName) return decode_moved_timers(named->body);
     if (named->type_name == kWatchReplyName)
       return Message::make<goakt::internal::WatchGrainReply>(std::string(named->body));
-    if (named->type_name == kFlushName)
-      return Message::make<goakt::internal::FlushGrain>(std::string(named->body));
+    using goakt::internal::FlushGrain;
+    for (std::size_t purpose = 0; purpose < kFlushNames.size(); ++purpose)
+      if (named->type_name == kFlushNames.at(purpose))
+        return Message::make<FlushGrain>(static_cast<FlushGrain::Purpose>(purpose),
+                                         std::string(named->body));
   }
   GOAKT_TRY(wire::Incoming incoming, serializers.decode_other(payload, unknown));
   if (auto* message = std::get_if<Message>(&incoming)) return std::move(*message);

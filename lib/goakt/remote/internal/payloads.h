@@ -11,8 +11,10 @@ namespace goakt::remote {
 
 // The header of a Terminated that has Terminated::moved_to, for which GoAkt's format has no room.
 inline constexpr std::string_view kMovedToHeader = "Goaktd-Moved-To";
-// The last header of a tell that was sent with RemoteRoute::pass_on. It has no value.
+// The last header of a tell that was sent with RemoteRoute::pass_on, without a value, or with
+// RemoteRoute::pass_on_leftover.
 inline constexpr std::string_view kPassedOnHeader = "Goaktd-Passed-On";
+inline constexpr std::string_view kLeftoverValue = "leftover";
 
 // Encodes a message of a user or of the runtime (Ack, WakeUp, ActivateGrain, WatchGrain,
 // PoisonPill, Terminated, wire::AsyncResponse). The result refers to the message. Error:

@@ -82,14 +82,21 @@ Status RemoteEndpoint::deliver_held(const Address& to, Envelope* envelope) {
 }
 
 Status RemoteEndpoint::pass_on(const Address& to, Envelope* envelope) {
-  return RemoteAccess::is_ask(*envelope) ? deliver(to, envelope)
-                                         : tell(to, Message(envelope), false, true);
+  return RemoteAccess::is_ask(*envelope)
+             ? deliver(to, envelope)
+             : tell(to, Message(envelope), false, GrainSource::passed_on);
+}
+
+Status RemoteEndpoint::pass_on_leftover(const Address& to, Envelope* envelope) {
+  return RemoteAccess::is_ask(*envelope)
+             ? deliver(to, envelope)
+             : tell(to, Message(envelope), false, GrainSource::left_over);
 }
 
 // -- tells
 
 Status RemoteEndpoint::tell(const Address& to, const Message& message, bool is_limited,
-                            bool is_passed_on) {
+                            GrainSource source) {
   GOAKT_TRY(const wire::OutgoingPayload payload, encode(*options_.serializers, message));
   const Envelope& envelope = *message.get();
   const Pid sender = runtime_.sender_of(envelope);
@@ -101,7 +108,8 @@ Status RemoteEndpoint::tell(const Address& to, const Message& message, bool is_l
       return send_terminated(to, ended->path, payload, headers);
     is_limited = false;  // its sender cannot try again
   }
-  if (is_passed_on) headers.push_back({kPassedOnHeader, {}});
+  if (source != GrainSource::this_node)
+    headers.push_back({kPassedOnHeader, source == GrainSource::left_over ? kLeftoverValue : ""});
   return tells_->tell(to, sender, payload, headers, is_limited);
 }
 

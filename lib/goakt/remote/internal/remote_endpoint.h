@@ -39,6 +39,7 @@ class RemoteEndpoint final : public RemoteRoute {
   Status deliver(const Address& to, Envelope* message) override;
   Status deliver_held(const Address& to, Envelope* message) override;
   Status pass_on(const Address& to, Envelope* message) override;
+  Status pass_on_leftover(const Address& to, Envelope* message) override;
   Status deliver_or_return(const Address& to, Message& ask, OnMissing on_missing) override;
   void watch(const Address& actor, const Pid& watcher, std::function<void(Status)> done) override;
   void watch_activation(const Address& actor, std::string_view activation, const Pid& watcher,
@@ -82,7 +83,7 @@ class RemoteEndpoint final : public RemoteRoute {
 
  private:
   Status tell(const Address& to, const Message& message, bool is_limited,
-              bool is_passed_on = false);
+              GrainSource source = GrainSource::this_node);
   // Sends a Terminated when the earlier tells of the actor `ended` to `watcher` have ended.
   Status send_terminated(const Address& watcher, const std::string& ended,
                          const wire::OutgoingPayload& payload,

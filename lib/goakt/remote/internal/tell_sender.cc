@@ -11,6 +11,9 @@
 #include <algorithm>
 #include <chrono>
 #include <internal/remoting.pb.h>
+#include <map>
+#include <set>
+#include <string_view>
 #include <thread>
 #include <utility>
 #include <variant>
@@ -74,8 +77,21 @@ void shorten_senders(TellFrame& frame) {
   frame.bytes = std::move(bytes);
 }
 
+// Follows the tells of the frame to those of the `missing` receivers that are grains.
+void follow_tells(const RemoteAccess& runtime, const TellFrame& frame,
+                  const std::set<std::string_view>& missing) {
+  std::map<std::string_view, std::set<std::string_view>> senders;  // by receiver
+  const wire::Batch batch = messages_of(frame);
+  for (const wire::RemoteMessage& message : batch.messages)
+    if (missing.contains(exact_name(message.receiver)))
+      senders[message.receiver].insert(message.sender);
+  for (const auto& [receiver, its_senders] : senders)
+    if (const auto address = Address::parse(receiver)) runtime.follow_tells(*address, its_senders);
+}
+
 // Also drops the receivers that the peer does not have from the cache of names.
-Status read_tell_response(const RemoteAccess& runtime, const Result<duplex::Message>& response,
+Status read_tell_response(const RemoteAccess& runtime, const Connector& peer,
+                          const TellFrame& frame, const Result<duplex::Message>& response,
                           std::vector<std::uint32_t>* returned = nullptr) {
   GOAKT_TRY(const std::string_view body, response_body(response, wire::kTellResponseType));
   if (body.empty()) return {};
@@ -84,6 +100,9 @@ Status read_tell_response(const RemoteAccess& runtime, const Result<duplex::Mess
     return fail(ErrorCode::invalid_response);
   if (const auto& directory = runtime.ports().directory)
     for (const std::string& name : parsed.missing_actors()) directory->forget_name(name);
+  // The gateway of another datacenter passes on all tells, and keeps their order itself.
+  if (!parsed.missing_actors().empty() && peer.is_member())
+    follow_tells(runtime, frame, {parsed.missing_actors().begin(), parsed.missing_actors().end()});
   if (returned != nullptr) returned->assign(parsed.returned().begin(), parsed.returned().end());
   return {};
 }
@@ -219,8 +238,8 @@ void TellSender::flush(ClientConnection& connection) {
 void TellSender::on_acknowledged(ClientConnection& connection, FramePtr frame,
                                  const Result<duplex::Message>& response) {
   std::vector<std::uint32_t> returned;
-  const Status accepted =
-      read_tell_response(runtime_, response, connection.is_goaktd() ? &returned : nullptr);
+  const Status accepted = read_tell_response(runtime_, *connector_, *frame, response,
+                                             connection.is_goaktd() ? &returned : nullptr);
   if (!accepted) dead_letter(*frame, accepted.error());
   if (!returned.empty()) take_back(*frame, returned);
   // Senders compete for the mutex, so it is usually taken only once.
@@ -291,7 +310,7 @@ void TellSender::resend(ClientConnection& connection, const std::string& receive
 
 void TellSender::on_resent(ClientConnection& connection, const std::string& receiver,
                            const TellFrame& frame, const Result<duplex::Message>& response) {
-  const Status accepted = read_tell_response(runtime_, response);
+  const Status accepted = read_tell_response(runtime_, *connector_, frame, response);
   if (!accepted) {
     dead_letter(frame, accepted.error());
     // The others must not arrive behind tells that take the next connection. If this one stays

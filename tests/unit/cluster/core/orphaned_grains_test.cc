@@ -116,6 +116,28 @@ TEST_CASE_FIXTURE(Sweeper, "the grains of a node are cleared when it has no sess
   CHECK(has_grain("0"));
 }
 
+TEST_CASE_FIXTURE(Sweeper, "a record with leftovers waits a minute for the next claim") {
+  for (const std::string host : {"b", "gone"}) {
+    ActorRecord record{.address = wire::grain_address(GrainId("k", host), "sys", host, 1),
+                       .kind = "k",
+                       .owner = session_of(host),
+                       .has_leftovers = true};
+    record.owner.number = NodeSession::kNone;
+    store.create(actor_key(record.name()), record.encode(), {}, [](const auto&) {});
+  }
+  const auto sweep_after = [this](int seconds) {
+    clock.advance(std::chrono::seconds(seconds));
+    grains.suspect_all();
+    update();
+  };
+  sweep_after(0);
+  CHECK_FALSE(has_grain("gone"));
+  sweep_after(59);
+  CHECK(has_grain("b"));
+  sweep_after(1);
+  CHECK_FALSE(has_grain("b"));
+}
+
 TEST_CASE_FIXTURE(Sweeper, "a member that stays without a session loses only its eager grains") {
   add_grain("b", "lazy");
   add_grain("b", "eager", true);

@@ -1,5 +1,6 @@
 #include "goakt/cluster/names/registry.h"
 
+#include "goakt/remote/wire/grain_message.h"
 #include "tests/unit/cluster/core/memory_store.h"
 #include "tests/unit/cluster/core/store_contract.h"
 #include "tests/unit/manual_executor.h"
@@ -1401,6 +1402,28 @@ TEST_CASE("an actor that its node offers can be started by another node at once"
   CHECK(a.claim("moves") == "actor_already_exists");
   CHECK_FALSE(offer("stays"));
   CHECK(b.resolve("stays") == "actor_not_found");
+}
+
+TEST_CASE("the claim of a grain learns of a node that has leftovers") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1");
+  const GrainId id("k", "x");
+  const auto claim = [&](Node& node, const std::string& host) {
+    const ActorRecord record{.address = wire::grain_address(id, "sys", host, 1), .kind = "k"};
+    REQUIRE(store_contract::wait<void>(
+        [&](auto done) { node.registry->serve(done, &Claims::claim, record); }));
+    const auto predecessor = node.registry->predecessor_of(id.path());
+    return predecessor ? std::string(predecessor->host_port()) : "none";
+  };
+  CHECK(claim(a, "10.0.0.1") == "none");
+  a.registry->serve(nullptr, &Claims::release_with_leftovers, id.path(), Claims::Reason::stopped);
+  CHECK(b.resolve(id.path()) == "actor_not_found");
+  CHECK(claim(b, "10.0.0.2") == "10.0.0.1:1");
+  b.registry->serve(nullptr, &Claims::release, id.path(), Claims::Reason::start_failed);
+  CHECK(claim(b, "10.0.0.2") == "10.0.0.1:1");
+  b.registry->serve(nullptr, &Claims::release, id.path(), Claims::Reason::stopped);
+  CHECK(claim(a, "10.0.0.1") == "none");
 }
 
 TEST_CASE("an actor that is stopping for an offer is no longer resolved to its node") {

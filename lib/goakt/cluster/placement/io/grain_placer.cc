@@ -144,15 +144,18 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     return is_allowed(own, id, *cluster.rules->cached()) || is_last_resort(id, Rivals::all);
   }
 
-  void release(const GrainId& id, GrainEnd end) const {
+  void release(const GrainId& id, GrainEnd end, bool has_leftovers) const {
     const bool is_kept = end != GrainEnd::deactivated && must_run(id) && is_local(id);
     const bool is_displaced = end == GrainEnd::displaced;
     Claims::Reason reason = Claims::Reason::stopped;
     if (is_kept) reason = is_displaced ? Claims::Reason::offered : Claims::Reason::start_failed;
+    const bool leaves_record = has_leftovers && may_leave_record(id) && is_local(id);
     const std::shared_ptr<GrainHandOver>& hand_over = cluster.hand_over;
     hand_over->begin_release();
     const auto on_released = [hand_over](const Status&) { hand_over->end_release(); };
-    cluster.registry->serve(on_released, &Claims::release, id.path(), reason);
+    cluster.registry->serve(on_released,
+                            leaves_record ? &Claims::release_with_leftovers : &Claims::release,
+                            id.path(), reason);
     if (!is_kept) return;
     using Cause = MissingGrains::Cause;
     hand_over->missing()->add(id, is_displaced ? Cause::displaced : Cause::start_failed,
@@ -234,14 +237,17 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 
   Shard& shard_of(const GrainId& id) { return shards_[id.hash() % shards_.size()]; }
 
+  bool must_run(const GrainId& id) const {
+    return grains_.options_of(id.kind())->eager && may_leave_record(id);
+  }
+
   // GoAkt (Go) nodes never replace a record, so none is left in their way unless another member
   // can.
-  bool must_run(const GrainId& id) const {
+  bool may_leave_record(const GrainId& id) const {
     const auto claims_names = [](const Member& peer) { return peer.abilities.claims_names; };
     const auto can_take = [&](const MemberStatus& other) {
       return other.state == NodeState::active && other.has_grain_kind(id.kind());
     };
-    if (!grains_.options_of(id.kind())->eager) return false;
     const ClusterView view = cluster.view->get();
     return view.any_peer(can_take) || std::ranges::all_of(view.peers(), claims_names);
   }
@@ -264,11 +270,16 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     if (!is_held()) return fail(ErrorCode::relocation_in_progress);
     // During the claim, a drain may have begun, or an earlier claim may have been used and lost.
     const Pid existing = grains_.find(id);
-    Result<Pid> grain =
-        existing ? unless_ending(existing)
-                 : check_can_run(id, cause).and_then([&] { return grains_.activate(id, cause); });
-    if (!grain)
-      release(id, GrainEnd::start_failed);
+    std::optional<Address> predecessor = cluster.registry->predecessor_of(name);
+    if (predecessor && is_here(*predecessor)) predecessor.reset();
+    Result<Pid> grain = existing ? unless_ending(existing) : check_can_run(id, cause).and_then([&] {
+      return grains_.activate(id, cause, predecessor);
+    });
+    // The next claim must find the predecessor, too.
+    if (!grain && predecessor && !must_run(id))
+      cluster.registry->serve(nullptr, &Claims::release, name, Claims::Reason::start_failed);
+    else if (!grain)
+      release(id, GrainEnd::start_failed, /*has_leftovers=*/false);
     else if (!is_held())
       grains_.give_up(id);
     return grain;
@@ -668,8 +679,8 @@ void GrainPlacer::activate_here(const GrainId& id, const ActivationCause& cause,
   open->strand_of(id).serve<Pid>(std::move(done), [&] { return open->activate_here(id, cause); });
 }
 
-void GrainPlacer::release(const GrainId& id, GrainEnd end) {
-  if (const auto open = protocol()) open->release(id, end);
+void GrainPlacer::release(const GrainId& id, GrainEnd end, bool has_leftovers) {
+  if (const auto open = protocol()) open->release(id, end, has_leftovers);
 }
 
 }  // namespace goakt::cluster

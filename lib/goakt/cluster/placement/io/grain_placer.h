@@ -42,7 +42,7 @@ class GOAKT_INTERNAL_API GrainPlacer final : public GrainDirectory {
               std::function<void(Result<Owner>)> done) override;
   void activate_here(const GrainId& id, const ActivationCause& cause,
                      std::function<void(Result<Pid>)> done) override;
-  void release(const GrainId& id, GrainEnd end) override;
+  void release(const GrainId& id, GrainEnd end, bool has_leftovers) override;
 
  private:
   class Protocol;

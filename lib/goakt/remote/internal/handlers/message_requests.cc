@@ -48,7 +48,8 @@ void acknowledge_tells(Responder& responder, const std::vector<std::string>& mis
 // that cannot be delivered becomes a dead letter.
 class TellBatchDelivery {
  public:
-  // Adds the names of the cluster that this node does not have to `missing`.
+  // Adds the names of the cluster that this node does not have to `missing`, and those of grains
+  // whose tells have not reached a mailbox.
   TellBatchDelivery(HandlerContext& node, bool is_from_goaktd, const ContextRef& context,
                     std::vector<std::string>& missing, Reservation& place)
       : node_(node),
@@ -102,8 +103,12 @@ class TellBatchDelivery {
         return drop_undecodable(remote, message.error());
       message = Message::make<wire::UndecodableElement>(message.error().message());
     }
-    const bool is_passed_on = !headers.empty() && headers.back().key == kPassedOnHeader;
-    if (is_passed_on) headers = headers.first(headers.size() - 1);
+    GrainSource source = GrainSource::other_node;
+    if (!headers.empty() && headers.back().key == kPassedOnHeader) {
+      source =
+          headers.back().value == kLeftoverValue ? GrainSource::left_over : GrainSource::passed_on;
+      headers = headers.first(headers.size() - 1);
+    }
     ContextRef context = context_;
     if (!headers.empty()) {
       auto own = node_.context_of(headers, is_from_goaktd_);
@@ -117,6 +122,7 @@ class TellBatchDelivery {
       receiver_ = node_.find_receiver(remote.receiver, is_from_goaktd_);
       receiver_name_ = remote.receiver;
       grain_ = receiver_.pid ? std::nullopt : node_.forget_grain_at(remote.receiver);
+      is_noted_ = false;
       if (!receiver_.pid) note_missing(remote.receiver);
     }
     if (auto* request = message->as<wire::AsyncRequest>())
@@ -137,9 +143,10 @@ class TellBatchDelivery {
       sender_name_ = remote.sender;
     }
     const std::optional<GrainId> held =
-        is_passed_on ? std::nullopt : RemoteAccess::held_grain(receiver_.pid);
+        source == GrainSource::left_over ? std::nullopt : RemoteAccess::held_grain(receiver_.pid);
     if (grain_ || held) {
-      node_.runtime.accept_tell(held ? *held : *grain_, *std::move(message), sender_, is_passed_on);
+      note_missing(remote.receiver);
+      node_.runtime.accept_tell(held ? *held : *grain_, *std::move(message), sender_, source);
       return true;
     }
     if (!receiver_.pid)
@@ -147,13 +154,16 @@ class TellBatchDelivery {
     // In GoAkt, an actor that is suspended or restarting gets no messages from other nodes.
     if (!is_from_goaktd_ && !receiver_.accepts_messages())
       return dead_letter(remote, *std::move(message), Error(ErrorCode::dead));
-    if (node_.runtime.tell_if_room(receiver_.pid, *message, sender_, place_)) return true;
+    if (node_.runtime.tell_if_room(receiver_.pid, *message, sender_, place_)) {
+      if (RemoteAccess::is_ended_grain(receiver_.pid)) note_missing(remote.receiver);
+      return true;
+    }
     waiting = *std::move(message);
     return false;
   }
 
   void note_missing(std::string_view receiver) {
-    if (!node_.runtime.ports().directory) return;
+    if (!node_.runtime.ports().directory || std::exchange(is_noted_, true)) return;
     const auto address = Address::parse(receiver);
     if (!address) return;
     const std::string_view top = top_level_path(address->qualified_name());
@@ -198,6 +208,7 @@ class TellBatchDelivery {
   std::string_view sender_name_;
   HandlerContext::Receiver receiver_;
   std::optional<GrainId> grain_;  // if it has no actor here
+  bool is_noted_ = false;         // `missing_` has the receiver
   Pid sender_;
 };
 

@@ -186,7 +186,7 @@ HandlerResult list_registered_grains(const Request& request, const operations::L
     if (items.size() == page->limit) break;
     const auto record =
         entry.key > after ? cluster::ActorRecord::decode(entry.value) : std::nullopt;
-    if (!record || record->owner.node.text() != member) continue;
+    if (!record || record->has_leftovers || record->owner.node.text() != member) continue;
     if (const auto id = GrainId::from_path(record->name()); id && is_listed(*id, request))
       items.push_back(registered_grain(*id, *record, node));
   }
