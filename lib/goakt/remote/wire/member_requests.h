@@ -4,6 +4,7 @@
 #include "goakt/actor/message/state_in_move.h"
 #include "goakt/base/address.h"
 #include "goakt/base/export.h"
+#include "goakt/base/metrics/outcomes.h"
 #include "goakt/base/metrics/work_report.h"
 #include "goakt/remote/wire/call.h"
 
@@ -104,6 +105,13 @@ struct GOAKT_INTERNAL_API GetWork {
     WorkReport work = {};
   };
 
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
+// A request for count_outcomes() of a goaktd, which may be this node. Error: invalid_response if the
+// version of that node does not count them.
+struct GOAKT_INTERNAL_API GetOutcomes {
+  using Response = Outcomes;
   Encoded<Response> encode(const HostPort& node) const;
 };
 
