@@ -1,6 +1,7 @@
 #include "goakt/remote/placement_handler.h"
 
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/inspection/outcomes.h"
 #include "goakt/actor/inspection/work.h"
 #include "goakt/actor/message/moving_tree.h"
 #include "goakt/actor/ports/tree_inventory.h"
@@ -23,6 +24,8 @@ using goaktd::v1::HandOverGrainsRequest;
 using goaktd::v1::HandOverGrainsResponse;
 using goaktd::v1::MoveActorsRequest;
 using goaktd::v1::MoveActorsResponse;
+using goaktd::v1::OutcomesRequest;
+using goaktd::v1::OutcomesResponse;
 using goaktd::v1::SingletonReport;
 using goaktd::v1::SingletonReportResponse;
 using goaktd::v1::SparedActorsRequest;
@@ -116,6 +119,40 @@ RequestResult<GrainLoadsResponse> report_grain_loads(const HandlerContext& node,
   }
   if (query.asks_for_work()) write_work(report_work(node.system), *response.mutable_work());
   return response;
+}
+
+OutcomesResponse write_kind_outcomes(const Outcomes& outcomes) {
+  OutcomesResponse response;
+  for (const KindOutcomes& kind : outcomes) {
+    OutcomesResponse::Kind& to = *response.add_kinds();
+    to.set_kind(kind.kind);
+    to.set_type(static_cast<std::uint32_t>(kind.type));
+    to.set_handled(kind.counts.handled);
+    to.set_failed_messages(kind.counts.failed_messages);
+    to.set_failed_starts(kind.counts.failed_starts);
+    to.set_failed_restores(kind.counts.failed_restores);
+    to.set_restarts(kind.counts.restarts);
+    to.set_actors(kind.actors);
+    to.set_suspended(kind.suspended);
+    to.set_hanging(kind.hanging);
+    to.set_waiting(kind.waiting);
+    to.set_last_error(kind.last_error);
+    for (const std::uint64_t source : kind.sources) to.add_sources(source);
+  }
+  return response;
+}
+
+// The count visits every actor, which would hold up the other connections of this thread.
+void serve_outcomes(HandlerContext& node, const Request& request, Responder responder) {
+  if (auto enabled = node.check_enabled(); !enabled) return responder.fail(enabled.error());
+  Quota::Share share = node.in_requests_pool.take_request(request.body.size());
+  if (!share)
+    return responder.fail(wire::to_remote_whole(Error(ErrorCode::remote_send_backpressure)));
+  node.runtime.tasks().run_in(ThreadPool::requests,
+                              [owner = node.shared_from_this(), share = std::move(share),
+                               shared = std::make_shared<Responder>(std::move(responder))] {
+                                shared->send(write_kind_outcomes(count_outcomes(owner->system)));
+                              });
 }
 
 void serve_hand_over(const HandlerContext& node, const Request& request, Responder responder) {
@@ -258,6 +295,10 @@ void add_placement_requests(Handlers& handlers, HandlerContext& node) {
   handle<GrainLoadsRequest>(handlers, [&node](const GrainLoadsRequest& query, const Request&) {
     return report_grain_loads(node, query);
   });
+  handlers.set(OutcomesRequest::descriptor()->full_name(),
+               [&node](const Request& request, Responder responder) {
+                 serve_outcomes(node, request, std::move(responder));
+               });
   handlers.set(HandOverGrainsRequest::descriptor()->full_name(),
                [&node](const Request& request, Responder responder) {
                  serve_hand_over(node, request, std::move(responder));

@@ -25,8 +25,17 @@ namespace {
 
 using Access = ReceiveAccess;
 
+// Only the runner writes it, so it needs no locked instruction.
+void set_open_handlers(CellExtension& x, std::uint32_t count) {
+  x.open_handlers.store(count, std::memory_order_relaxed);
+}
+
 void link(Cell& cell, AsyncReceive& receive) {
   CellExtension& x = extension_of(cell);
+  const Envelope* const message = Access::envelope(receive.ctx);
+  receive.is_counted =
+      message != nullptr && !message->type->is_control && message->as<PostStart>() == nullptr;
+  if (receive.is_counted) set_open_handlers(x, x.open_handlers + 1);
   receive.next = x.async;
   if (x.async != nullptr) x.async->previous = &receive;
   x.async = &receive;
@@ -34,6 +43,7 @@ void link(Cell& cell, AsyncReceive& receive) {
 
 void unlink(Cell& cell, AsyncReceive& receive) {
   CellExtension& x = extension_of(cell);
+  if (receive.is_counted) set_open_handlers(x, x.open_handlers - 1);
   (receive.previous != nullptr ? receive.previous->next : x.async) = receive.next;
   if (receive.next != nullptr) receive.next->previous = receive.previous;
   if (receive.holds_messages && --x.awaiting == 0) {

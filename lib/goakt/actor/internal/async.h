@@ -51,6 +51,7 @@ struct AsyncReceive {
   PendingReply::State* waits = nullptr;  // the replies that it is suspended on, the latest first
   bool holds_messages = false;           // user messages wait until it ends
   bool canceled = false;                 // the actor is stopping: co_await no longer suspends
+  bool is_counted = false;               // in CellExtension::open_handlers
   std::uint8_t reviews = 0;              // how often LongWaits has found it waiting
   // Set if the coroutine starts the actor (start.h). Called last, because it may end the actor.
   std::unique_ptr<std::function<void()>> after_start;

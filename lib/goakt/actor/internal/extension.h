@@ -108,7 +108,9 @@ struct CellExtension {
   std::shared_ptr<Attachment> subscriptions;  // to topics
 
   std::optional<Reentrancy> reentrancy;
-  AsyncReceive* async = nullptr;      // running coroutine handlers
+  AsyncReceive* async = nullptr;  // running coroutine handlers
+  // The number of those that Cell::processed has counted. Any thread may read it.
+  std::atomic<std::uint32_t> open_handlers{0};
   RequestRecord* requests = nullptr;  // open requests
   std::uint32_t requests_in_flight = 0;
   std::uint32_t awaiting = 0;  // coroutines and requests that hold back user messages

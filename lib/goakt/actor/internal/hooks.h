@@ -8,6 +8,7 @@
 #include "goakt/actor/task.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/grain_id.h"
+#include "goakt/base/metrics/outcomes.h"
 #include "goakt/base/result.h"
 
 #include <array>
@@ -248,6 +249,8 @@ class ActivityHooks : public Feature {
   virtual std::string_view blamed_grain(const Cell& cell) const noexcept = 0;
   // Waits for the threads of blocking attempts, at most until that time of the real clock.
   virtual Status stop_threads(TimePoint deadline) = 0;
+  // Appends those of each kind of activity.
+  virtual void add_outcomes(Outcomes& outcomes) const = 0;
 };
 
 // -- Actors on other nodes: handles whose cells have the flag kRemote

@@ -370,11 +370,14 @@ Status call_restore_snapshot(Cell& cell) {
   CellExtension* x = extension_or_null(cell);
   if (x == nullptr || !x->arrival) return {};
   const auto arrival = std::exchange(x->arrival, nullptr);
+  Status restored;
   try {
-    return cell.system->hooks.moves->restore(cell, *arrival);
+    restored = cell.system->hooks.moves->restore(cell, *arrival);
   } catch (...) {
-    return unexpected(current_exception_error());
+    restored = unexpected(current_exception_error());
   }
+  if (!restored) count_failure(cell, &OutcomeCounts::failed_restores, restored.error());
+  return restored;
 }
 
 void announce_start(Cell& cell) {

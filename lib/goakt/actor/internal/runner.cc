@@ -49,6 +49,11 @@ void count_processed(Cell& cell) {
                        std::memory_order_relaxed);
 }
 
+// For a message in Cell::processed that reaches no handler, and so is no success of the kind.
+void discount(KindInfo& kind) {
+  kind.handled_offset.fetch_sub(1, std::memory_order_relaxed);
+}
+
 // As count_local(), for mailboxes that senders change, too (Overflow::drop_old).
 void count_shared(Cell& cell, std::int64_t delta) {
   if (cell.has(kSharedQueue))
@@ -232,13 +237,18 @@ bool passes_to_newer_member(Cell& cell, ReceiveContext& ctx, Envelope& message) 
   return cell.system->hooks.grains->pass_to_newer_member(cell, &message);
 }
 
+void acknowledge_for_grain(Cell& cell, ReceiveContext& ctx) {
+  discount(*cell.kind);
+  ctx.response(Ack());
+}
+
 // Handles a message that the behaviour does not list.
 [[gnu::noinline]] void call_without_entry(Cell& cell, ReceiveContext& ctx, Envelope& message) {
   if (message.type == kTimerFired)
     handle_timer(cell, ctx, message);
   else if (message.type == &message_type<ActivateGrain>() ||
            message.type == &message_type<FlushGrain>())
-    ctx.response(Ack());
+    acknowledge_for_grain(cell, ctx);
   else if (passes_to_newer_member(cell, ctx, message))
     Access::outcome(ctx) |= Access::kTaken;
   else if (const auto* const tap = cell.behaviour->find(nullptr))
@@ -335,7 +345,10 @@ void Runner::handle_any(Cell& cell, Envelope* message) {
 // Durable messages bypass the mailbox, so a deactivation leaves them in their rows. Returns true.
 bool Runner::handle_due(Cell& cell, Transactions& transactions) {
   count_processed(cell);
-  handle_durable(cell, transactions, transactions.begin_due_message());
+  KindInfo& kind = *cell.kind;
+  Envelope* const begun = transactions.begin_due_message();
+  if (begun == nullptr) discount(kind);
+  handle_durable(cell, transactions, begun);
   gives_way_ = !this_thread.gone && transactions.has_used_due_slice();
   // The worker then looks first at the actors that other threads have made ready.
   if (gives_way_ && this_thread.worker != nullptr)
@@ -352,7 +365,10 @@ bool Runner::handle_next_durable(Cell& cell, Transactions& transactions) {
   if (drop_unwanted(cell, message)) return true;
   Envelope* const begun = transactions.begin_message(message);
   // A message that is set aside comes here again.
-  if (has_started && extension_of(cell).stash.empty()) count_processed(cell);
+  if (has_started && extension_of(cell).stash.empty()) {
+    count_processed(cell);
+    if (begun == nullptr) discount(*cell.kind);
+  }
   handle_durable(cell, transactions, begun);
   return true;
 }

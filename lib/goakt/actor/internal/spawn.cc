@@ -10,6 +10,7 @@
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/start.h"
+#include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/supervisor.h"
@@ -93,10 +94,12 @@ Status start_blocking(Cell& cell) {
     if (status) return status;
     if (!deadline) deadline = time_after(system.clock.now(), timeout);
     if (tries >= static_cast<unsigned>(system.options.actor_init_max_retries) ||
-        system.clock.now() >= *deadline)
+        system.clock.now() >= *deadline) {
+      count_failed_start(cell, status.error());
       return unexpected(errors::init_failure(std::move(status).error())
                             .with_hint("see pre_start of " + std::string(cell.name()) +
                                        ", an actor of kind " + cell.kind->name));
+    }
     system.clock.sleep_for(backoff.jittered(tries, Rng::local()));
   }
 }
@@ -222,6 +225,8 @@ Cell& make_cell(System& system, SpawnRequest& request) {
   cell.factory = request.spec.factory.release();
   const ActorSpec& spec = request.spec;
   cell.kind = &system.kind(*spec.type, spec.class_name, spec.kind, spec.exposure, spec.state);
+  if ((request.flags & (kSystemActor | kInternal)) != 0 && !cell.kind->is_of_runtime)
+    cell.kind->is_of_runtime = true;
   cell.spawn_sequence = system.spawn_sequence.fetch_add(1, std::memory_order_relaxed);
   apply_options(cell, request);
   cell.control.store(nullptr, std::memory_order_relaxed);

@@ -153,6 +153,7 @@ void abandon_activation(Cell& cell, Error error) {
   if (!moves_on) ++cell.kind->failed_activations;
   // The node reports an outage of the database once, not for each grain.
   if (!moves_on && !error.is(ErrorCode::state_unavailable)) {
+    count_failed_start(cell, error);
     cell.system->observe_failure(cell, error);
     cell.system->log_failure(cell, "activation", error);
   }
@@ -227,6 +228,7 @@ void end_try(Cell& cell, Status status) {
     if (++tries.rounds_failed >= tries.rounds) {
       Error error(ErrorCode::init_failure, "actor=(" + std::string(cell.name()) +
                                                ") failed to restart: " + status.error().message());
+      count_failed_start(cell, error);
       system.observe_failure(cell, error);
       system.log_failure(cell, "restart", error);
       if (!cell.has(kSingleton) && !tries.after_move) return abandon_start(cell, std::move(error));

@@ -6,6 +6,7 @@
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/message/context.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/errors.h"
 
@@ -131,9 +132,33 @@ void apply_directive(Cell& parent, FailureReport& report) {
 
 }  // namespace
 
+void count_failure(const Cell& cell, FailureLog::Cause cause, const Error& error,
+                   const Envelope* message) {
+  KindInfo& kind = *cell.kind;
+  // Cell::processed does not count these.
+  if (message != nullptr &&
+      (message->type->is_control || message->type == &message_type<PostStart>()))
+    kind.handled_offset.fetch_add(1, std::memory_order_relaxed);
+  const MessageContext* const context = message != nullptr ? message->context : nullptr;
+  const bool is_of_user = context != nullptr && context->caller.is_user();
+  kind.failure_log.add(cause, is_of_user ? context->caller.id() : path_of(cell), error.message(),
+                       cell.system->clock.now());
+}
+
+void count_failed_start(const Cell& cell, const Error& error) {
+  if (cell.system->running() && !error.is(ErrorCode::state_unavailable))
+    count_failure(cell, &OutcomeCounts::failed_starts, error);
+}
+
 void actor_failed(Cell& cell, Error error, const Envelope* message, Restart restart) {
   constexpr auto kNotRunning = kMaskStopping | kMaskSuspended | kMaskRestarting;
-  if (error.code() == ErrorCode::dead || (cell.masked & kNotRunning) != 0) return;
+  if (error.code() == ErrorCode::dead || (cell.masked & kNotRunning) != 0) {
+    // It has not succeeded either.
+    if (message != nullptr && message->type != &message_type<PostStart>())
+      cell.kind->handled_offset.fetch_sub(1, std::memory_order_relaxed);
+    return;
+  }
+  count_failure(cell, &OutcomeCounts::failed_messages, error, message);
   cell.system->observe_failure(cell, error);
   const Supervisor& own = supervisor_of(cell);
   const bool is_kept =
@@ -159,10 +184,16 @@ void actor_failed(Cell& cell, Error error, const Envelope* message, Restart rest
                " restarts within " + std::to_string(retry_window(supervisor) / 1ms) +
                " ms: " + reason;
   }
-  if (*directive == Directive::restart && !report.exhausted)
+  if (*directive == Directive::restart && !report.exhausted) {
+    FailureLog& log = cell.kind->failure_log;
+    log.add_restart();
+    if (restart == Restart::counted)
+      log.extend_streak(pid_of(cell), cell.processed.load(std::memory_order_relaxed), reason,
+                        cell.system->clock.now());
     await_restart(cell, reason);
-  else
+  } else {
     suspend(cell, reason);
+  }
   report.reason = std::move(reason);
   if (*directive == Directive::escalate && message != nullptr &&
       message->type->copy_construct != nullptr) {

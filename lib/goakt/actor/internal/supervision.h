@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/internal/cell/failure_log.h"
 #include "goakt/actor/message/envelope.h"
 #include "goakt/base/error.h"
 
@@ -22,6 +23,12 @@ enum class Restart : std::uint8_t { counted, free };
 // handling, or null; an escalated failure carries a copy of it.
 void actor_failed(Cell& cell, Error error, const Envelope* message,
                   Restart restart = Restart::counted);
+
+// Adds a failure to the outcomes of the actor's kind. `message` is what the actor was handling.
+void count_failure(const Cell& cell, FailureLog::Cause cause, const Error& error,
+                   const Envelope* message = nullptr);
+// The same for a start that is given up, unless the node or the database is at fault.
+void count_failed_start(const Cell& cell, const Error& error);
 
 // -- From exceptions of user code to errors
 

@@ -191,6 +191,7 @@ Cell& make_guardian(System& system, Cell* parent, std::string_view name,
   cell.behaviour = &behaviour;
   cell.actor = object.release();
   cell.kind = &system.kind(typeid(Actor), "goakt.system", {}, nullptr);
+  cell.kind->is_of_runtime = true;
   cell.spawn_sequence = system.spawn_sequence.fetch_add(1, std::memory_order_relaxed);
   auto supervisor = std::make_shared<Supervisor>();
   supervisor->any_error(directive);
@@ -343,6 +344,14 @@ void KindInfo::add_turn(Duration duration, std::uint32_t messages) {
       static_cast<std::uint64_t>(std::max<std::int64_t>(duration.count(), 0)) / messages;
   processing[PowerHistogram::bucket_of(each)].fetch_add(messages, std::memory_order_relaxed);
   processing_sum.fetch_add(each * messages, std::memory_order_relaxed);
+}
+
+std::vector<const KindInfo*> System::kinds_of_application() {
+  std::vector<const KindInfo*> found;
+  MutexLock lock(kinds_mutex);
+  for (const auto& [key, info] : kinds)
+    if (!info->is_of_runtime) found.push_back(info.get());
+  return found;
 }
 
 std::vector<KindMetric> System::kind_metrics() {

@@ -4,6 +4,7 @@
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/cell/cell_store.h"
+#include "goakt/actor/internal/cell/failure_log.h"
 #include "goakt/actor/internal/cell/name_table.h"
 #include "goakt/actor/internal/cell/spin.h"
 #include "goakt/actor/internal/dead_letters.h"
@@ -33,6 +34,7 @@
 #include <string_view>
 #include <typeindex>
 #include <typeinfo>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -75,6 +77,12 @@ struct KindInfo {
   std::atomic<std::uint64_t> restarts{0};
   std::atomic<std::uint64_t> reinstated{0};
   std::atomic<std::uint64_t> passivated{0};
+
+  FailureLog failure_log;
+  // What `processed`, with that of the running actors, lacks to be OutcomeCounts::handled: notices
+  // that have failed, less the messages that have reached no handler.
+  std::atomic<std::int64_t> handled_offset{0};
+  std::atomic<bool> is_of_runtime{false};  // Its actors have the flag kSystemActor or kInternal.
 
   // Nanoseconds per message, one sample per turn. Recorded if SystemOptions::metrics is set.
   std::array<std::atomic<std::uint64_t>, PowerHistogram::kBuckets> processing{};
@@ -180,6 +188,16 @@ class System {
   // The first name of a class counts.
   void name_kind(const std::type_info& type, std::string_view name);
   std::vector<KindMetric> kind_metrics();
+  std::vector<const KindInfo*> kinds_of_application();
+
+  // The actors that count_outcomes() has last found in a handler, and since when.
+  struct Busy {
+    std::uint64_t processed;
+    TimePoint since;
+  };
+
+  using BusyActors = std::unordered_map<Pid, Busy>;
+  Guarded<BusyActors> busy_actors{BusyActors()};
 
   // By id. Constant after the construction.
   std::map<std::string, std::shared_ptr<Extension>, std::less<>> extensions;

@@ -337,6 +337,7 @@ Status restore_or_report(Cell& cell, const std::string& snapshot) {
     restored = unexpected(current_exception_error());
   }
   if (restored) return {};
+  count_failure(cell, &OutcomeCounts::failed_restores, restored.error());
   moves_of(*cell.system)
       .arrived.on_restore_failed(cell, snapshot,
                                  std::move(restored).error().while_doing("restore_snapshot"));

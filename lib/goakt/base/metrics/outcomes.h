@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -21,7 +22,7 @@ struct OutcomeCounts {
   std::uint64_t failed_messages = 0;
   // Starts, restarts and activations that were given up. An outage of the database does not count.
   std::uint64_t failed_starts = 0;
-  std::uint64_t failed_restores = 0;  // of snapshots
+  std::uint64_t failed_restores = 0;  // of snapshots, and of events that a projection cannot read
   // Restarts by a supervisor. Each follows a failure, so failures() does not add them.
   std::uint64_t restarts = 0;
 
@@ -67,6 +68,15 @@ constexpr std::string_view to_string(KindType type) {
 
 struct KindOutcomes {
   static constexpr std::chrono::seconds kHangingAfter{3};
+  static constexpr std::chrono::minutes kRecent{2};
+  static constexpr std::size_t kMaxSources = 3;
+
+  // Returns the beginning of an error, which ends with a whole character.
+  static std::string shortened(std::string_view error) {
+    std::size_t size = std::min<std::size_t>(error.size(), 1'024);
+    while (size > 0 && size < error.size() && (error[size] & 0xc0) == 0x80) --size;
+    return std::string(error.substr(0, size));
+  }
 
   std::string kind = {};  // that of a grain or projection is in lower case
   KindType type = KindType::actor;
@@ -74,12 +84,17 @@ struct KindOutcomes {
 
   // These describe the present.
   std::uint64_t actors = 0;     // for an activity, the attempts that run
-  std::uint64_t suspended = 0;  // those of the actors that a failure has suspended
-  std::uint64_t hanging = 0;    // handlers that have been running or waiting for kHangingAfter
-  std::uint64_t waiting = 0;    // messages in mailboxes, or activities in line
+  std::uint64_t suspended = 0;  // the actors that a failure has left suspended, except singletons
+  // Handlers that were already running or waiting at a reading at least kHangingAfter ago. The
+  // attempts of activities have timeouts, and fail instead.
+  std::uint64_t hanging = 0;
+  std::uint64_t waiting = 0;  // messages in mailboxes, or activities in line
 
   // Empty if nothing has failed. It may quote a payload, so viewers must not see it.
   std::string last_error = {};
+  // Hashes that tell for whom the failures within kRecent have occurred: the end user who has sent
+  // the message, or else the actor. Each class of actors contributes its latest kMaxSources.
+  std::vector<std::uint64_t> sources = {};
 
   bool operator==(const KindOutcomes&) const = default;
 };

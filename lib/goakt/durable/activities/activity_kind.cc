@@ -33,6 +33,7 @@ void ActivityKind::Slot::report(AttemptEnd end, Duration duration, std::string_v
   if (has_responded) failures.reset();
   if (!has_failed) return;
   failures = Failures{failures ? failures->first : now, now, std::string(error)};
+  kind_.last_error_ = KindOutcomes::shortened(error);
 }
 
 ActivityKind::Ticket::~Ticket() {
@@ -138,6 +139,22 @@ ActivityMetric ActivityKind::metric() const {
       now - failures_->last < kOutdated)
     metric.lasting_error = failures_->error;
   return metric;
+}
+
+KindOutcomes ActivityKind::outcomes() const {
+  MutexLock lock(mutex_);
+  const auto ended = [all = metric_.ended](AttemptEnd end) {
+    return all[static_cast<std::size_t>(end)];
+  };
+  const std::uint64_t failed = ended(AttemptEnd::failed) + ended(AttemptEnd::timed_out);
+  const std::uint64_t answered =
+      ended(AttemptEnd::succeeded) + ended(AttemptEnd::accepted) + ended(AttemptEnd::refused);
+  return {.kind = metric_.kind,
+          .type = KindType::activity,
+          .counts = {.handled = answered + failed, .failed_messages = failed},
+          .actors = metric_.running,
+          .waiting = line_.size(),
+          .last_error = last_error_};
 }
 
 }  // namespace goakt::internal

@@ -4,6 +4,7 @@
 #include "goakt/base/async/quota.h"
 #include "goakt/base/circuit_breaker.h"
 #include "goakt/base/clock.h"
+#include "goakt/base/metrics/outcomes.h"
 #include "goakt/base/mutex.h"
 #include "goakt/durable/activities/activity_factory.h"
 #include "goakt/durable/activities/activity_metrics.h"
@@ -97,6 +98,7 @@ class ActivityKind {
   bool stop_threads(TimePoint deadline) { return threads_.stop(deadline); }
 
   ActivityMetric metric() const;
+  KindOutcomes outcomes() const;
 
  private:
   // Describes an unbroken series of failed attempts of one kind of activity: the times of the first
@@ -122,6 +124,7 @@ class ActivityKind {
   mutable Mutex mutex_;
   ActivityMetric metric_ GOAKT_GUARDED_BY(mutex_);  // without what metric() derives
   std::optional<Failures> failures_ GOAKT_GUARDED_BY(mutex_);
+  std::string last_error_ GOAKT_GUARDED_BY(mutex_);  // also after the end of the series
   std::map<std::uint64_t, Admit> line_ GOAKT_GUARDED_BY(mutex_);  // by the number of the ticket
   std::uint64_t tickets_ GOAKT_GUARDED_BY(mutex_) = 0;
   bool is_admitting_ GOAKT_GUARDED_BY(mutex_) = false;    // A thread is in admit_waiting().

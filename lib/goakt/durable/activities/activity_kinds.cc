@@ -78,6 +78,10 @@ std::vector<ActivityKind*> ActivityKinds::all() const {
   return kinds;
 }
 
+void ActivityKinds::add_outcomes(Outcomes& outcomes) const {
+  for (const ActivityKind* const kind : all()) outcomes.push_back(kind->outcomes());
+}
+
 Status ActivityKinds::stop_threads(TimePoint deadline) {
   std::string blocked;
   for (ActivityKind* const kind : all())

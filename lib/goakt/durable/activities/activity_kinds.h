@@ -34,6 +34,7 @@ class ActivityKinds final : public ActivityHooks {
   std::string_view blamed_grain(const Cell& cell) const noexcept override;
   // Error: request_timeout, with the kinds whose blocking attempts have not returned.
   Status stop_threads(TimePoint deadline) override;
+  void add_outcomes(Outcomes& outcomes) const override;
 
   void on_destroy() override { static_cast<void>(stop_threads(TimePoint::max())); }
 

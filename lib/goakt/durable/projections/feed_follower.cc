@@ -4,6 +4,7 @@
 #include "goakt/actor/grains/newer_member.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/durable/catalog/recorded_types.h"
@@ -143,12 +144,12 @@ Message FeedFollower::next_event(storage::Transaction& changes) {
     }
     value = upgrade_if_needed(row.event, std::move(value));
     if (!value) {
-      stop_at_event(value.error(), changes);
+      stop_at_unreadable_event(value.error(), changes);
       return {};
     }
     const Status known = *value ? check_stored_fields(*value) : check_can_pass_over(row.event.type);
     if (!known) {
-      stop_at_event(known.error(), changes);
+      stop_at_unreadable_event(known.error(), changes);
       return {};
     }
     if (const FollowedType* const followed = *value ? find_type(value->type().name) : nullptr)
@@ -217,6 +218,11 @@ void FeedFollower::stop_at_event(const Error& error, storage::Transaction& chang
   // Deleted events may precede it. The cursor also lets it notice if this first event expires.
   if (!position_.after || position_.next() != row.position) position_.advance({row.position - 1});
   stop(row.event.type, error, changes);
+}
+
+void FeedFollower::stop_at_unreadable_event(const Error& error, storage::Transaction& changes) {
+  count_failure(host_.cell, &OutcomeCounts::failed_restores, error);
+  stop_at_event(error, changes);
 }
 
 void FeedFollower::stop(std::string event_type, const Error& error, storage::Transaction& changes) {

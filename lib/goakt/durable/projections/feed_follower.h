@@ -109,6 +109,7 @@ class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
   void end_page(storage::Transaction& changes);
   void pass_event();
   void stop_at_event(const Error& error, storage::Transaction& changes);
+  void stop_at_unreadable_event(const Error& error, storage::Transaction& changes);
   void stop(std::string event_type, const Error& error, storage::Transaction& changes);
   void store_position(storage::Transaction& changes);
   const FollowedType* find_type(std::string_view name) const;

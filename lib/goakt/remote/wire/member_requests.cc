@@ -66,6 +66,24 @@ WorkReport read_work(const goaktd::v1::GrainLoadsResponse::Work& from) {
   return report;
 }
 
+Outcomes read_kind_outcomes(const goaktd::v1::OutcomesResponse& answer) {
+  Outcomes outcomes;
+  for (const auto& one : answer.kinds()) {
+    if (one.type() > static_cast<std::uint32_t>(KindType::projection)) continue;
+    outcomes.push_back({one.kind(),
+                        static_cast<KindType>(one.type()),
+                        {one.handled(), one.failed_messages(), one.failed_starts(),
+                         one.failed_restores(), one.restarts()},
+                        one.actors(),
+                        one.suspended(),
+                        one.hanging(),
+                        one.waiting(),
+                        KindOutcomes::shortened(one.last_error()),
+                        {one.sources().begin(), one.sources().end()}});
+  }
+  return outcomes;
+}
+
 TakeOver::Response read_moves(const std::vector<TakeOver::Actor>& actors,
                               const internalpb::RelocateBatchResponse& answer) {
   // Null for an actor that has started.
@@ -147,6 +165,11 @@ Encoded<GetWork::Response> GetWork::encode(const HostPort&) const {
   return expect<Response, goaktd::v1::GrainLoadsResponse>(std::move(query), [](const auto& answer) {
     return Response{read_grain_loads(answer), read_work(answer.work())};
   });
+}
+
+Encoded<Outcomes> GetOutcomes::encode(const HostPort&) const {
+  return expect<Response, goaktd::v1::OutcomesResponse>(goaktd::v1::OutcomesRequest(),
+                                                        &read_kind_outcomes);
 }
 
 Encoded<std::uint64_t> HandOverGrains::encode(const HostPort&) const {
