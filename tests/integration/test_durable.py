@@ -316,6 +316,7 @@ def test_the_password_of_a_database_that_fails_is_never_shown(folder, url):
     with Node(folder, "--state.timeout=100ms", environment=environment) as node:
         node.ready().said("a request to the state store has failed")
         eventually("the health fails", lambda: status_of(node, "/readyz") == 503)
+        assert status_of(node, "/readyz?traffic=true") == 503, "it has never reached the database"
         shown += check.stderr + node.ctl("health", code=11) + node.ctl("api", "GET", "/v1/nodes/self/config") + node.log() + node.stderr()
     assert "postgres" in shown and "hunter2" not in shown
 
@@ -448,6 +449,7 @@ def test_a_node_is_not_ready_while_its_disk_is_full(folder):
                     and any(one["check"] == "state-store" for one in findings(node)))
 
         eventually("the health and the check report it", is_reported)
+        assert status_of(node, "/readyz?traffic=true") == 200, "no other node could do better"
         resource.prlimit(node.process.pid, resource.RLIMIT_FSIZE, limits)
         becomes(lambda: status_of(node, "/readyz"), 200)
 

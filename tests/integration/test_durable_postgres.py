@@ -268,6 +268,7 @@ def test_a_node_without_its_database_hands_its_grains_over_and_takes_them_again(
             eventually("the node takes the grain", lambda: activate_on_first("a"))
             with fault():
                 eventually("the node lacks its database", lambda: not has_database(cut_off))
+                becomes(lambda: status_of(cut_off, "/readyz?traffic=true"), 503, "the others can serve all calls")
                 told = bank.tell(cut_off, 3)
                 for node in (other, cut_off):
                     bank.pay(node)
@@ -276,6 +277,19 @@ def test_a_node_without_its_database_hands_its_grains_over_and_takes_them_again(
                 eventually("the finding", lambda: cluster.id(0) in check_says(other, {"state-store": ""})["state-store"]["nodes"])
                 assert told < bank.audit(other, database)
             check_says_healthy(other)
+
+
+@pytest.mark.slow
+def test_an_outage_of_the_database_leaves_all_members_in_the_load_balancer(folder, database, bank):
+    cluster = Cluster(folder, 2, SHORT_TIMEOUT, *node_flags(database.url))
+    cluster.seeds = cluster.gossip[:1]
+    with cluster.start(0).ready() as first, cluster.start(1).ready() as second:
+        cluster.settled()
+        bank.pay(first)
+        assert bank.audit(second, database)
+        database.stop()
+        for node in (first, second):
+            becomes(lambda node=node: (status_of(node, "/readyz"), status_of(node, "/readyz?traffic=true")), (503, 200))
 
 
 @pytest.mark.slow

@@ -77,6 +77,7 @@ def refuses(*nodes, reason=LACKS_ONE):
     for node in nodes:
         eventually("the refusal", lambda node=node: says_why(node))
         check_says(node.ready(), {"data-loss": reason})
+        assert status_of(node, "/readyz?traffic=true") == 503
         assert status_of(node, "/readyz") == 503 and has_raised(node, "goakt_state_lacks_commits")
 
 

@@ -4,6 +4,7 @@
 #include "goakt/cluster/discovery/peer_finder.h"
 #include "goakt/cluster/members/io/authority.h"
 #include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/placement/host.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/datacenter_role.h"
@@ -41,6 +42,22 @@ void add_store_checks(const LocalNode& node, std::vector<Check>& checks) {
   if (keeper != nullptr && node.system().is_running())
     if (const cluster::LeaseStatus lease = keeper->status(); !lease.is_held())
       checks.push_back({"store-lease", false, Problem::state_unavailable, lease.reason()});
+}
+
+// Returns true if this node has lost the database that it has used, and no member in service can
+// use it either. A node that misses commits does not count as that. Nor does one of a datacenter,
+// because another datacenter may serve the store.
+bool shares_outage(const LocalNode& node) {
+  const storage::Client* const database = state_client(node.system());
+  if (database == nullptr || database->readiness() || !database->has_been_served() ||
+      database->fitness() == storage::Fitness::behind || node.datacenter_role() != nullptr)
+    return false;
+  const cluster::ClusterView view = node.view();
+  return std::ranges::none_of(view.members(), [](const cluster::Member& member) {
+    const cluster::MemberStatus& status = member.status;
+    return member.is_peer() && member.is_working() && cluster::is_in_service(member) &&
+           !status.database.empty() && !status.lacks_database;
+  });
 }
 
 // Returns a clause for each provider that fails, which may be why members are missing.
@@ -114,6 +131,14 @@ std::vector<Check> Health::readiness() const {
   for (const auto& [name, failure] : application_.readiness())
     checks.push_back({name, failure.empty(), Problem::application_not_ready,
                       failure.empty() ? "" : "the readiness check " + name + " fails", failure});
+  return checks;
+}
+
+std::vector<Check> Health::readiness_for_traffic() const {
+  std::vector<Check> checks = readiness();
+  if (shares_outage(node_))
+    std::erase_if(checks,
+                  [](const Check& check) { return check.problem == Problem::state_unavailable; });
   return checks;
 }
 

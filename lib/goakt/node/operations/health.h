@@ -80,6 +80,9 @@ class GOAKT_INTERNAL_API Health {
   std::vector<Check> readiness() const;
   // Returns true if all of these checks succeed, like GET /readyz.
   bool is_ready() const;
+  // As readiness(), for load balancers: the checks of the database are left out while no member can
+  // use it. Another node would fail the same calls, and this one can serve the rest.
+  std::vector<Check> readiness_for_traffic() const;
 
   // Why the last fetch of admin.jwt.jwks or api.jwt.jwks has failed, or an empty text. The node
   // stays ready, because that server is the same for all nodes.

@@ -251,7 +251,7 @@ void Service::read_feed(Exchange&& exchange) {
 
 // The details are left to the admin API, because anybody can ask.
 server::HandlerResult Service::check_readiness() const {
-  for (const operations::Check& check : node_.health().readiness())
+  for (const operations::Check& check : node_.health().readiness_for_traffic())
     if (!check.ok)
       return not_serving(check.problem, "the check \"" + std::string(check.name) + "\" fails");
   return healthy_response();

@@ -66,8 +66,9 @@ spec:
             httpGet: {path: /livez, port: admin, scheme: HTTPS}
             periodSeconds: 10
             timeoutSeconds: 5
+          # A pod stays in the Service during an outage of the database that affects all pods.
           readinessProbe:
-            httpGet: {path: /readyz, port: admin, scheme: HTTPS}
+            httpGet: {path: "/readyz?traffic=true", port: admin, scheme: HTTPS}
             periodSeconds: 2
             timeoutSeconds: 5
       volumes:

@@ -126,7 +126,10 @@ void add_startup_health_routes(Router& router, const operations::Health& health)
 void add_health_routes(Router& router, ActorSystem& system, const operations::Health& health) {
   const auto history = std::make_shared<History>();
   const Handler ready = [&health, history](const Request& request) {
-    return health_response(request, health.readiness(), *history);
+    return health_response(
+        request,
+        query_flag(request, "traffic") ? health.readiness_for_traffic() : health.readiness(),
+        *history);
   };
   router.add("GET", "/healthz", Role::none, ready);
   router.add("GET", "/readyz", Role::none, ready);
