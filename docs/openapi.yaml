@@ -50,9 +50,9 @@ tags:
   - {name: cluster, description: "requires a cluster, except for the check and the findings; otherwise 501 not-clustered"}
   - {name: topic}
 paths:
-  /healthz: {get: {tags: [health], operationId: healthz, x-role: none, summary: Same as /readyz, parameters: [{$ref: "#/components/parameters/verbose"}], responses: {"200": {$ref: "#/components/responses/Health"}, "503": {$ref: "#/components/responses/Unhealthy"}}}}
+  /healthz: {get: {tags: [health], operationId: healthz, x-role: none, summary: Same as /readyz, parameters: [{$ref: "#/components/parameters/verbose"}, {$ref: "#/components/parameters/traffic"}], responses: {"200": {$ref: "#/components/responses/Health"}, "503": {$ref: "#/components/responses/Unhealthy"}}}}
   /livez: {get: {tags: [health], operationId: livez, x-role: none, summary: Liveness check; restart the process if it fails, parameters: [{$ref: "#/components/parameters/verbose"}], responses: {"200": {$ref: "#/components/responses/Health"}, "503": {$ref: "#/components/responses/Unhealthy"}, "504": {$ref: "#/components/responses/Unhealthy"}}}}
-  /readyz: {get: {tags: [health], operationId: readyz, x-role: none, summary: Whether the node is ready for requests, parameters: [{$ref: "#/components/parameters/verbose"}], responses: {"200": {$ref: "#/components/responses/Health"}, "503": {$ref: "#/components/responses/Unhealthy"}}}}
+  /readyz: {get: {tags: [health], operationId: readyz, x-role: none, summary: Whether the node is ready for requests, parameters: [{$ref: "#/components/parameters/verbose"}, {$ref: "#/components/parameters/traffic"}], responses: {"200": {$ref: "#/components/responses/Health"}, "503": {$ref: "#/components/responses/Unhealthy"}}}}
   /startupz: {get: {tags: [health], operationId: startupz, x-role: none, summary: Whether startup has completed, parameters: [{$ref: "#/components/parameters/verbose"}], responses: {"200": {$ref: "#/components/responses/Health"}, "503": {$ref: "#/components/responses/Unhealthy"}}}}
   /metrics: {get: {tags: [observation], operationId: metrics, x-role: viewer, summary: "Metrics in the text format of Prometheus, or OpenMetrics if Accept has it", parameters: [{name: names, in: query, schema: {type: string}, description: "only these families, separated by commas"}], responses: {"200": {description: metrics, content: {text/plain: {schema: {type: string}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1: {get: {tags: [meta], operationId: index, x-role: none, summary: "Versions and links of this API, and the role of the caller", responses: {"200": {description: index, content: {application/json: {schema: {$ref: "#/components/schemas/Index"}}}}}}}
@@ -216,8 +216,8 @@ paths:
         - {name: windowMs, in: query, schema: {type: integer, minimum: 10, maximum: 10000, default: 1000}}
         - {name: system, in: query, schema: {type: boolean}}
       responses: {"200": {description: rows, content: {application/json: {schema: {$ref: "#/components/schemas/Top"}}}}, default: {$ref: "#/components/responses/Problem"}}
-  /v1/kinds: {get: {tags: [actor], operationId: listKinds, x-role: viewer, summary: Registered kinds of actors and grains, parameters: [{name: type, in: query, schema: {enum: [actor, grain]}}], responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/KindList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/kinds/{kind}: {parameters: [{$ref: "#/components/parameters/kind"}], get: {tags: [actor], operationId: getKind, x-role: viewer, summary: One kind, responses: {"200": {description: kind, content: {application/json: {schema: {$ref: "#/components/schemas/Kind"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/kinds: {get: {tags: [actor], operationId: listKinds, x-role: viewer, summary: Registered kinds of actors and grains, parameters: [{name: type, in: query, schema: {enum: [actor, grain]}}, {$ref: "#/components/parameters/outcomes"}], responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/KindList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/kinds/{kind}: {parameters: [{$ref: "#/components/parameters/kind"}], get: {tags: [actor], operationId: getKind, x-role: viewer, summary: One kind, parameters: [{$ref: "#/components/parameters/outcomes"}], responses: {"200": {description: kind, content: {application/json: {schema: {$ref: "#/components/schemas/Kind"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/types: {get: {tags: [message], operationId: listTypes, x-role: viewer, summary: Known message types, parameters: [{name: prefix, in: query, schema: {type: string}}, {$ref: "#/components/parameters/limit"}], responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/TypeList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/types/{name}: {parameters: [{$ref: "#/components/parameters/name"}], get: {tags: [message], operationId: getType, x-role: viewer, summary: "The fields of a message type, and a template", responses: {"200": {description: type, content: {application/json: {schema: {$ref: "#/components/schemas/Type"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
 
@@ -549,6 +549,8 @@ components:
     token: {type: http, scheme: bearer}
   parameters:
     dryRun: {name: dryRun, in: query, schema: {type: boolean}, description: return the plan of the change instead of making it}
+    traffic: {name: traffic, in: query, schema: {type: boolean}, description: "for load balancers: tolerate an outage of the database that affects all members"}
+    outcomes: {name: outcomes, in: query, schema: {type: boolean}, description: "ask all members for `outcomes` and `versions`"}
     verbose: {name: verbose, in: query, schema: {type: boolean}, description: return all checks as JSON}
     name: {name: name, in: path, required: true, schema: {type: string}, description: "NAME of a top-level actor, PARENT%2FNAME of a child, or an address. GET also finds a child by NAME if no other actor has that name; 409 ambiguous-name if several have it"}
     kind: {name: kind, in: path, required: true, schema: {type: string}, description: "an ask or a tell also accepts KIND@DATACENTER"}
@@ -666,6 +668,7 @@ components:
         mailbox: {type: integer, minimum: 0, description: messages in all mailboxes}
         load: {type: number, minimum: 0, description: "share of the worker threads that are running actors at this moment; `work` has smoothed figures"}
         work: {$ref: "#/components/schemas/Work"}
+        outcomes: {$ref: "#/components/schemas/Outcomes"}
         weight: {type: integer, minimum: 0, maximum: 1000}
         logLevel: {type: string}
         nodeZone: {type: string, description: the setting node.zone}
@@ -673,6 +676,28 @@ components:
         appBuild: {type: string, description: "a digest of the kinds, handlers and types of the application"}
         appGeneration: {type: integer, minimum: 1, description: "orders the builds that have used the database"}
         cordon: {type: object, properties: {reason: {type: string}, by: {type: string}, since: {$ref: "#/components/schemas/Time"}}}
+    Outcomes:
+      type: object
+      description: How the code of the application has fared since the processes started.
+      required: [handled, failures, restarts]
+      properties:
+        handled: {type: integer, minimum: 0, description: messages and attempts of activities}
+        failures: {type: integer, minimum: 0, description: "exceptions, failed starts, and snapshots that cannot be restored; a refusal is none"}
+        restarts: {type: integer, minimum: 0}
+        failureRatio: {type: number, minimum: 0, maximum: 1, description: absent if nothing has failed}
+    VersionOutcomes:
+      type: object
+      description: The Outcomes of one kind on the members with one version of the application.
+      required: [version, handled, failures, restarts, suspended, hanging]
+      properties:
+        version: {type: string, description: "`appVersion`, or else `appBuild`; empty without a cluster"}
+        handled: {type: integer, minimum: 0}
+        failures: {type: integer, minimum: 0}
+        restarts: {type: integer, minimum: 0}
+        failureRatio: {type: number, minimum: 0, maximum: 1}
+        suspended: {type: integer, minimum: 0, description: actors that a failure has left suspended}
+        hanging: {type: integer, minimum: 0, description: handlers that were already running at a request at least 3 s ago}
+        lastError: {type: string}
     Work:
       type: object
       description: "How much the workers of a node have had to do in the last few seconds. Members that run GoAkt (Go) or are not alive, have no such object. Without `workers`, the figures of another member come from its status, and are coarse"
@@ -1310,6 +1335,8 @@ components:
               type: array
               description: the fields that queries can use
               items: {type: object, required: [field, type], properties: {field: {type: string}, type: {type: string, examples: [string, enum, google.protobuf.Timestamp]}, values: {type: array, items: {type: string}, description: of an enum}}}
+        outcomes: {$ref: "#/components/schemas/Outcomes"}
+        versions: {type: array, items: {$ref: "#/components/schemas/VersionOutcomes"}, description: absent unless the kind has run on a member that responds}
         nodes: {type: array, items: {type: string}, description: "the nodes that have registered the kind; in lists, only the node that responds"}
     KindList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Kind"}}}}
     TypeList: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [name], properties: {name: {type: string}, from: {type: string, description: the file of its descriptor set; absent if the type is compiled in}}}}}}

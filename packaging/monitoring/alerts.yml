@@ -268,6 +268,42 @@ groups:
           description: Run goaktctl cluster check for a grain and its stored type.
           runbook_url: docs/reference/operations/troubleshooting.md#state-unreadable
 
+      - alert: GoaktKindBroken
+        expr: count by (job) (goakt_findings{check="kind-broken"} > 0)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A kind of {{ $labels.job }} has never succeeded in its version."
+          description: Run goaktctl cluster check for the kind, the version and the error.
+          runbook_url: docs/reference/operations/troubleshooting.md#kind-broken
+
+      - alert: GoaktKindFailing
+        expr: count by (job) (goakt_findings{check="kind-failing"} > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A kind of {{ $labels.job }} fails at least half of the time."
+          description: Run goaktctl cluster check for the kind, the version and the error.
+          runbook_url: docs/reference/operations/troubleshooting.md#kind-failing
+
+      - alert: GoaktRestartLoop
+        expr: count by (job) (goakt_findings{check="restart-loop"} > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "An actor of {{ $labels.job }} fails again after each restart."
+          description: Run goaktctl cluster check for its name and its error.
+          runbook_url: docs/reference/operations/troubleshooting.md#restart-loop
+
+      - alert: GoaktActorsSuspended
+        expr: count by (job) (goakt_findings{check="suspended"} > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Actors of {{ $labels.job }} are suspended after a failure."
+          description: Run goaktctl ls --state suspended.
+          runbook_url: docs/reference/operations/troubleshooting.md#suspended
+
       - alert: GoaktActivitiesFailing
         expr: count by (job) (goakt_findings{check="activities-failing"} > 0)
         for: 5m
@@ -713,7 +749,7 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the handlers of {{ $labels.kind }} in {{ $labels.job }} fail."
           description: The logs of the nodes have the errors.
-          runbook_url: docs/reference/operations/troubleshooting.md#handlers-fail
+          runbook_url: docs/reference/operations/troubleshooting.md#kind-failing
 
       - alert: GoaktMailboxBacklog
         expr: goakt_mailbox_depth_max > 10000

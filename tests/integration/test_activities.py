@@ -125,6 +125,7 @@ def test_a_timeout_and_a_cancellation_abort_the_request(node, service):
     assert len(keys(service.seen("/held/late"))) == 1
     eventually(lambda: metric(node, 'goakt_activity_attempts_total{kind="hasty",outcome="timed_out"}') >= 1)
     eventually(lambda: metric(node, 'goakt_activity_attempt_seconds_count{kind="hasty"}') >= 2)
+    assert 'goakt_failures_total{kind="hasty",type="activity",cause="handler",' in node.ctl("api", "GET", "/metrics")
     assert outcomes(node, "cancelled") == {} and service.seen("/held/cancelled") == [held]
 
 

@@ -10,7 +10,7 @@ import pytest
 from support import build
 from support.admin import request
 from support.cluster import Cluster, three_nodes
-from support.findings import check_says, check_says_healthy
+from support.findings import check_says, check_says_healthy, findings
 from support.node import Node
 from support.postgres import Postgres
 from support.waiting import becomes, eventually, holds_for
@@ -245,7 +245,8 @@ def test_an_actor_that_keeps_ending_is_started_with_a_back_off_and_is_a_finding(
         eventually("it is a finding", is_a_finding)
         assert request(node, "DELETE", "/v1/actors/frail")[0] == 204, "also between two starts"
         becomes(lambda: {name: one["state"] for name, one in differences(node).items()}, {"frail": "stopped", "idle": "passivated"})
-        check_says_healthy(node)
+        # The failures of its kind are remembered for longer.
+        becomes(lambda: {one["check"] for one in findings(node)} - {"kind-failing"}, set())
 
 
 def wakeups_for_declarations(node):

@@ -26,6 +26,9 @@ def test_a_suspended_singleton_is_announced_without_a_check(folder):
         [(_, place)] = places(second, ["billing"])
         host, other = (first, second) if place == cluster.id(0) else (second, first)
         wait_until_announced(host, "singleton", 1)
+        check_says(other, {"singleton": "billing", "suspended": "demo.crasher"}, only=True)
+        assert [one["subject"] for one in findings(other) if one["check"] == "singleton"] == ["billing"]
+        second.ctl("stop", "plain", "-y")
 
         def check_both_formats():
             found = check_says(other, {"singleton": f"billing is suspended on {place}: "}, only=True)["singleton"]

@@ -131,6 +131,8 @@ def make_objects(node):
     node.ctl("send", "a/b", "--int", str(2**62), "--count", "2")  # The second one overflows.
     letters = eventually("a dead letter", lambda: objects(node.ctl("deadletter", "list", "-o", "json")))
     node.ctl("deadletter", "replay", letters[0]["id"])
+    node.ctl("spawn", "fragile", "--kind", "demo.crasher")
+    assert "boom" in node.try_ctl("ask", "fragile", "--string", "boom").stderr
     node.ctl("spawn", "held", "--kind", "demo.echo")
     node.ctl("suspend", "held")
     node.ctl("send", "held", "--string", "x")

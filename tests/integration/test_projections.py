@@ -75,6 +75,7 @@ def test_a_projection_stops_at_an_event_until_an_operator_skips_it_and_a_reset_r
         becomes(lambda: metric(node, "goakt_projections_stopped"), 1)
         eventually("the lag", lambda: metric(node, f'goakt_projection_lag_events{{projection="{NAME}"}}') == 2)
         node.said("a projection has stopped, and will retry")
+        assert f'goakt_failures_total{{kind="{NAME}",type="projection",cause="handler",' in node.ctl("api", "GET", "/metrics")
         assert total(node) == 5
 
         # No caller can pass a message off as an event.

@@ -192,6 +192,7 @@ def test_an_unreadable_snapshot_is_kept_until_an_operator_discards_it(folder):
         node.stop()
     with single_node(folder, STORED_UNREADABLE="1") as node:
         assert "unknown format" in str(check_says(node, {"waiting": "2 actors"}))
+        assert 'goakt_failures_total{kind="stored.sum",type="actor",cause="restore",' in node.ctl("api", "GET", "/metrics")
         assert "goaktctl stop kept" in node.try_ctl("spawn", "kept", "--kind", "stored.sum").stderr
         node.ctl("stop", "--yes", "discarded")
         node.ctl("spawn", "discarded", "--kind", "stored.sum")

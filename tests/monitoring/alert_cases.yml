@@ -115,6 +115,10 @@ tests:
       - {series: 'goakt_findings{job="goakt", instance="a", check="rule-conflict"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="misplaced"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="state-unreadable"}', values: 0 1x11 0}
+      - {series: 'goakt_findings{job="goakt", instance="a", check="kind-broken"}', values: 0 1x11 0}
+      - {series: 'goakt_findings{job="goakt", instance="a", check="kind-failing"}', values: 0 1x11 0}
+      - {series: 'goakt_findings{job="goakt", instance="a", check="restart-loop"}', values: 0 1x11 0}
+      - {series: 'goakt_findings{job="goakt", instance="a", check="suspended"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="activities-failing"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="flow-failed"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="flow-waiting"}', values: 0 1x11 0}
@@ -162,6 +166,10 @@ tests:
           - {value: 1, labels: '{alertname="GoaktPlacementRuleConflict", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktActorsMisplaced", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktStateUnreadable", severity="critical", job="goakt"}'}
+          - {value: 1, labels: '{alertname="GoaktKindBroken", severity="critical", job="goakt"}'}
+          - {value: 1, labels: '{alertname="GoaktKindFailing", severity="warning", job="goakt"}'}
+          - {value: 1, labels: '{alertname="GoaktRestartLoop", severity="warning", job="goakt"}'}
+          - {value: 1, labels: '{alertname="GoaktActorsSuspended", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktActivitiesFailing", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktFlowFailed", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktFlowWaiting", severity="warning", job="goakt"}'}

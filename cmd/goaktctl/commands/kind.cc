@@ -27,9 +27,12 @@ Command kinds_command() {
       .alternatives = {{"KIND"}, {"--limit", "--all", "--page", "--watch"}},
       .run = [o](Session& session) -> int {
         const Schema& schema = schema_of("kind");
-        if (!o->name.empty()) return get_object(session, schema, item_target("/v1/kinds", o->name));
+        if (!o->name.empty())
+          return get_object(session, schema, item_target("/v1/kinds", o->name, "?outcomes=true"));
+        Query query("/v1/kinds");
+        query.add_switch("outcomes", true);
         // The list has the kinds of one node.
-        return print_pages(session, without_column(schema, "nodes"), Query("/v1/kinds"), o->paging);
+        return print_pages(session, without_column(schema, "nodes"), query, o->paging);
       },
       .exits = {Exit::not_found},
   };

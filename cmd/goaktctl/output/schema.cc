@@ -41,6 +41,17 @@ std::string actor_text(const std::string& address) {
   return parsed ? std::string(parsed->qualified_name()) : address;
 }
 
+// "1.4: 0%, 1.5: 100%"
+std::string failures_text(const Json& versions) {
+  std::string text;
+  for (const Json& one : versions.items()) {
+    const std::string version = one.text("version");
+    text += (text.empty() ? "" : ", ") + (version.empty() ? "" : version + ": ") +
+            short_number(std::round(one.number("failureRatio").value_or(0) * 100)) + "%";
+  }
+  return text;
+}
+
 // "grain/cart/7 (0.95)"
 std::string busiest_text(const Json& list) {
   if (list.items().empty()) return "-";
@@ -200,6 +211,8 @@ std::string cell_of(const Field& field, const Json& thing, Now now) {
       return number ? short_number(std::round(*number * 100)) + "%" : "-";
     case FieldType::busiest:
       return busiest_text(*value);
+    case FieldType::failures:
+      return failures_text(*value);
     case FieldType::number:
       return number && !value->count() ? short_number(*number) : cell_text(*value);
     default:

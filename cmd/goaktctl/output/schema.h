@@ -34,6 +34,8 @@ enum class FieldType : std::uint8_t {
   percent,
   // A list of busy actors, of which the first is shown with its workers.
   busiest,
+  // A list of the outcomes of versions, each of which is shown with its share of failures.
+  failures,
 };
 
 // Describes one column of a table that goaktctl prints: its header, the JSON field that it shows,

@@ -8,6 +8,7 @@
 #include "goakt/node/operations/health.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/server/admin/findings/checks.h"
+#include "goakt/server/admin/findings/failure_history.h"
 #include "tests/simulation/whole/history.h"
 #include "tests/whole/application/application.h"
 #include "whole.pb.h"
@@ -40,8 +41,12 @@ std::string check_workload(Process& process) {
                                           *process.services().view(), {}, nullptr);
   const goakt::operations::Lifecycle lifecycle;
   const goakt::operations::Health health(node, lifecycle, process.application());
-  for (const goakt::admin::Finding& finding : goakt::admin::run_standalone_checks(node, health))
-    if (finding.info().severity == goakt::admin::Severity::critical)
+  goakt::admin::FailureHistory failures;
+  // Only the successes of the other members can refute kind_broken, and this node cannot ask them.
+  for (const goakt::admin::Finding& finding :
+       goakt::admin::run_standalone_checks(node, health, failures))
+    if (finding.info().severity == goakt::admin::Severity::critical &&
+        finding.kind != goakt::admin::FindingKind::kind_broken)
       return std::string(finding.info().name);
   return process.services().relocator()->status(0).waiting > 0 ? "waiting" : "";
 }

@@ -16,6 +16,8 @@ class Remoting;
 
 namespace goakt::admin {
 
+class FailureHistory;
+
 // The state that one periodic health check passes to the next: the number of the round, and the
 // previous findings. The next check uses this state to decide which ports of other members to
 // probe.
@@ -31,13 +33,14 @@ struct PeriodicCheck {
 
 // Returns what is wrong according to this node, which must have joined a cluster. Probes the other
 // members, the store and the other datacenters, and blocks for up to four seconds. The cost does
-// not depend on the number of actors that run, unless a placement rule avoids this node.
-// `is_saturated` is the result of Saturation::observe().
+// not depend on the number of actors that run, unless a placement rule avoids this node, or
+// actors have failed. `is_saturated` is the result of Saturation::observe().
 Findings run_checks(const operations::LocalNode& node, const operations::Health& health,
                     node::Remoting& remoting, const std::optional<PeriodicCheck>& periodic,
-                    bool is_saturated);
+                    bool is_saturated, FailureHistory& failures);
 
 // Runs those of the checks that need no cluster.
-Findings run_standalone_checks(const operations::LocalNode& node, const operations::Health& health);
+Findings run_standalone_checks(const operations::LocalNode& node, const operations::Health& health,
+                               FailureHistory& failures);
 
 }  // namespace goakt::admin

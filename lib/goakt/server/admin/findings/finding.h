@@ -69,6 +69,13 @@ constexpr std::string_view severity_word(Severity severity) {
   X(data_dir, "data-dir", warning, "make data.dir of that member writable, or free its disk")      \
   X(state_unreadable, "state-unreadable", critical,                                                \
     "run a version of the application that reads or upgrades that type, or repair the state")      \
+  X(kind_broken, "kind-broken", critical,                                                          \
+    "roll the application back, or deploy a fix; then spawn the actors that have stopped")         \
+  X(kind_failing, "kind-failing", warning,                                                         \
+    "goaktctl kinds compares the versions; the logs of the nodes name the actors")                 \
+  X(restart_loop, "restart-loop", warning, "remove the cause of the error, or stop that actor")    \
+  X(suspended, "suspended", warning,                                                               \
+    "goaktctl ls --state suspended lists them; restart or reinstate each one")                     \
   X(activities_failing, "activities-failing", warning,                                             \
     "check the service that the activity calls; goaktctl state messages --activities --failed "    \
     "shows why")                                                                                   \

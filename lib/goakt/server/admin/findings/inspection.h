@@ -85,6 +85,8 @@ void inspect_preferences(Inspection& in);
 void inspect_saturation(MemberInspection& in);
 // Checks whether the cluster would survive the loss of a zone. Blocks for up to two seconds.
 void inspect_zones(MemberInspection& in);
+// Checks whether the code of the application fails on this node. Blocks for up to a second.
+void inspect_outcomes(Inspection& in, FailureHistory& history);
 // Checks the actors and the application of this node, and their durable state.
 void inspect_workload(Inspection& in);
 

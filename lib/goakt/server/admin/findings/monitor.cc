@@ -92,11 +92,12 @@ void FindingMonitor::announce(const Finding& finding, bool is_raised) {
 Findings FindingMonitor::run(const std::optional<PeriodicCheck>& periodic) {
   if (!health_.has_started() || !node_.system().is_running()) return {};
   if (is_standalone())
-    return with_configuration(with_exhausted_quotas(run_standalone_checks(node_, health_)));
+    return with_configuration(
+        with_exhausted_quotas(run_standalone_checks(node_, health_, failures_)));
   if (node_.cluster() == nullptr) return {};
   const TimePoint begin = SystemClock::instance().now();
   Findings found = with_configuration(with_exhausted_quotas(
-      run_checks(node_, health_, *remoting_, periodic, has_stayed_saturated())));
+      run_checks(node_, health_, *remoting_, periodic, has_stayed_saturated(), failures_)));
   // The node may have closed its own connections meanwhile.
   if (!node_.system().is_running()) return {};
   MutexLock lock(mutex_);

@@ -6,6 +6,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/server/admin/certificate_expiries.h"
 #include "goakt/server/admin/findings/checks.h"
+#include "goakt/server/admin/findings/failure_history.h"
 #include "goakt/server/admin/findings/saturation.h"
 
 #include <cstdint>
@@ -74,6 +75,7 @@ class FindingMonitor {
   const Expiries expiries_;
   telemetry::EventLog& events_;
   const Logger log_;
+  FailureHistory failures_;
   mutable Mutex mutex_;
   Findings findings_ GOAKT_GUARDED_BY(mutex_);
   Saturation saturation_ GOAKT_GUARDED_BY(mutex_);

@@ -1,10 +1,12 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/actor/inspection/outcomes.h"
 #include "goakt/actor/inspection/work.h"
 #include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/plugin/plugin.h"
 #include "goakt/remote/reliable/flows.h"
+#include "goakt/server/admin/forwarding/member_outcomes.h"
 #include "goakt/server/admin/metrics/families.h"
 #include "goakt/server/admin/metrics/per_kind.h"
 #include "goakt/server/admin/resources/each_actor.h"
@@ -87,10 +89,30 @@ constexpr KindFamily kKindFamilies[] = {
      &KindMetric::stashed},
 };
 
+void add_failure_metrics(Exposition& out, const operations::LocalNode& node) {
+  constexpr std::pair<std::string_view, std::uint64_t OutcomeCounts::*> kCauses[] = {
+      {"handler", &OutcomeCounts::failed_messages},
+      {"start", &OutcomeCounts::failed_starts},
+      {"restore", &OutcomeCounts::failed_restores}};
+  const cluster::ClusterView view = node.view();
+  const std::string version = version_of_application(view.self());
+  out.family("goakt_failures_total", MetricType::counter,
+             "Failures of actors, grains, activities and projections. A refusal is none.");
+  for (const KindOutcomes& kind : count_failures(node.system()))
+    for (const auto& [cause, count] : kCauses)
+      if (kind.counts.*count > 0)
+        out.sample({{"kind", kind.kind},
+                    {"type", to_string(kind.type)},
+                    {"cause", cause},
+                    {"app_version", version}},
+                   static_cast<double>(kind.counts.*count));
+}
+
 }  // namespace
 
 // Visits every actor, unless none of these families is wanted.
 void add_actor_metrics(Exposition& out, const operations::LocalNode& node) {
+  add_failure_metrics(out, node);
   constexpr std::string_view kDurations = "goakt_message_processing_seconds";
   const auto is_wanted = [&out](const KindFamily& family) { return out.wants(family.name); };
   if (!out.wants(kDurations) && std::ranges::none_of(kKindFamilies, is_wanted)) return;

@@ -57,4 +57,12 @@ std::vector<cluster::Host> ask_for_work(const cluster::PlacementService& placeme
       .value_or(std::vector<cluster::Host>());
 }
 
+Json outcome_counts_json(const OutcomeCounts& counts) {
+  Json json;
+  json.set("handled", counts.handled).set("failures", counts.failures());
+  json.set("restarts", counts.restarts);
+  if (counts.failures() > 0) json.set("failureRatio", counts.failure_ratio());
+  return json;
+}
+
 }  // namespace goakt::admin

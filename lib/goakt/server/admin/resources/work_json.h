@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/formats/json.h"
+#include "goakt/base/metrics/outcomes.h"
 #include "goakt/base/metrics/work_report.h"
 
 #include <cstddef>
@@ -31,5 +32,8 @@ bool has_known_work(const cluster::Member& member);
 
 // Returns the result of PlacementService::query_work(). Blocks for up to two seconds.
 std::vector<cluster::Host> ask_for_work(const cluster::PlacementService& placement);
+
+// Returns the document Outcomes.
+Json outcome_counts_json(const OutcomeCounts& counts);
 
 }  // namespace goakt::admin

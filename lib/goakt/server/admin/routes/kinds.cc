@@ -2,13 +2,17 @@
 #include "goakt/durable/query/query_access.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/plugin/schema/message_types.h"
+#include "goakt/server/admin/forwarding/member_outcomes.h"
 #include "goakt/server/admin/forwarding/member_request.h"
+#include "goakt/server/admin/resources/visibility.h"
+#include "goakt/server/admin/resources/work_json.h"
 #include "goakt/server/admin/routes/routes.h"
 #include "goakt/server/common/query.h"
 
 #include <google/protobuf/descriptor.h>
 
 #include <chrono>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -72,6 +76,64 @@ Json kind_json(const Kind& kind, const operations::LocalNode& node) {
 // kind can be described without it.
 constexpr std::chrono::seconds kKindsTimeout{2};
 
+// The outcomes of all members that respond, by the version of their application. It asks nobody
+// unless the request has the parameter `outcomes`.
+class OutcomesByVersion {
+ public:
+  OutcomesByVersion(const Request& request, const operations::LocalNode& node)
+      : role_(request.role) {
+    if (!query_flag(request, "outcomes")) return;
+    std::vector<cluster::Member> members = present_members(node);
+    std::erase_if(members, [](const cluster::Member& member) {
+      return !member.is_self && !serves_admin(member);
+    });
+    const std::vector<Result<Outcomes>> responses = ask_for_outcomes(members, node, kKindsTimeout);
+    for (std::size_t i = 0; i < members.size(); ++i) {
+      if (!responses[i]) continue;
+      Outcomes& all = versions_[version_of_application(members[i])];
+      all.insert(all.end(), responses[i]->begin(), responses[i]->end());
+    }
+  }
+
+  // Completes a document Kind.
+  void add_to(Json& kind) const {
+    OutcomeCounts total;
+    Json list = Json::array();
+    for (const auto& [version, outcomes] : versions_) {
+      const KindOutcomes sum = sum_of(outcomes, kind);
+      if (sum.counts.attempts() == 0 && sum.actors == 0) continue;
+      total += sum.counts;
+      Json json = outcome_counts_json(sum.counts);
+      json.set("version", version).set("suspended", sum.suspended).set("hanging", sum.hanging);
+      if (!sum.last_error.empty()) json.set("lastError", visible_error(sum.last_error, role_));
+      list.push_back(std::move(json));
+    }
+    if (!list.items().empty())
+      kind.set("outcomes", outcome_counts_json(total)).set("versions", std::move(list));
+  }
+
+ private:
+  static KindOutcomes sum_of(const Outcomes& outcomes, const Json& kind) {
+    const std::string name = kind.text("name");
+    const bool is_actor = kind.text("type") == to_string(KindType::actor);
+    KindOutcomes sum;
+    for (const KindOutcomes& one : outcomes) {
+      if (one.type == KindType::activity || (one.type == KindType::actor) != is_actor ||
+          !names::is_same_type(one.kind, name))
+        continue;
+      sum.counts += one.counts;
+      sum.actors += one.actors;
+      sum.suspended += one.suspended;
+      sum.hanging += one.hanging;
+      if (!one.last_error.empty()) sum.last_error = one.last_error;
+    }
+    return sum;
+  }
+
+  const Role role_;
+  std::map<std::string, Outcomes> versions_;
+};
+
 // Describes a kind and lists the members that have it. The kind may be registered only on others.
 HandlerResult get_kind(const Request& request, const Router& here,
                        const operations::LocalNode& node) {
@@ -98,6 +160,7 @@ HandlerResult get_kind(const Request& request, const Router& here,
     return problem(Problem::kind_not_found,
                    "no kind \"" + std::string(wanted) + "\" is registered");
   found->set("nodes", std::move(nodes));
+  OutcomesByVersion(request, node).add_to(*found);
   return json_response(*found);
 }
 
@@ -108,8 +171,13 @@ void add_kind_routes(Router& router, const operations::LocalNode& node,
   router.add("GET", "/v1/kinds", Role::viewer, [&node](const Request& request) -> HandlerResult {
     const std::string_view type = request.query_value("type");
     Json items = Json::array();
-    for (const Kind* kind : node.kinds().all())
-      if (type.empty() || type == type_of_kind(*kind)) items.push_back(kind_json(*kind, node));
+    const OutcomesByVersion outcomes(request, node);
+    for (const Kind* kind : node.kinds().all()) {
+      if (!type.empty() && type != type_of_kind(*kind)) continue;
+      Json item = kind_json(*kind, node);
+      outcomes.add_to(item);
+      items.push_back(std::move(item));
+    }
     return json_response(list_json(std::move(items)));
   });
   router.add("GET", "/v1/kinds/{kind}", Role::viewer,

@@ -1,5 +1,6 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/actor/inspection/outcomes.h"
 #include "goakt/actor/inspection/work.h"
 #include "goakt/base/formats/counted.h"
 #include "goakt/base/formats/safe_text.h"
@@ -15,7 +16,6 @@
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/forwarding/remoting_adapter.h"
 #include "goakt/server/admin/resources/actor_json.h"
-#include "goakt/server/admin/resources/each_actor.h"
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/move_requests.h"
 #include "goakt/server/admin/resources/needs.h"
@@ -47,12 +47,15 @@ std::optional<cluster::Member> own_member(const operations::LocalNode& node) {
   return node.cluster() == nullptr ? std::nullopt : find_member(node, node.id().text());
 }
 
-// The messages in the mailboxes of all user actors and grains.
-std::uint64_t queued_messages(const operations::LocalNode& node) {
-  std::uint64_t total = 0;
-  for_each_actor_and_grain(node.system(), false,
-                           [&](const Pid& pid) { total += pid.mailbox_depth(); });
-  return total;
+// Adds the messages in the mailboxes of all user actors and grains, and the outcomes of all kinds.
+void add_sums_of_kinds(Json& json, const operations::LocalNode& node) {
+  std::uint64_t queued = 0;
+  OutcomeCounts counts;
+  for (const KindOutcomes& kind : count_outcomes(node.system())) {
+    counts += kind.counts;
+    if (kind.type != KindType::activity) queued += kind.waiting;
+  }
+  json.set("mailbox", queued).set("outcomes", outcome_counts_json(counts));
 }
 
 int own_weight(const OwnNode& own) {
@@ -93,7 +96,7 @@ Json node_json(const OwnNode& own, const std::optional<cluster::Member>& member,
              static_cast<double>(dispatcher.busy) / static_cast<double>(dispatcher.workers));
   json.set("work", details ? work_json(report_work(node.system(), kShownBusiest))
                            : work_json(measure_work(node.system())));
-  if (details) json.set("mailbox", queued_messages(node));
+  if (details) add_sums_of_kinds(json, node);
   return json;
 }
 
@@ -116,7 +119,7 @@ void add_details(Json& json, const Response& response) {
   }
   Fields fields(*received);
   for (const char* const key : {"ready", "version", "uptimeSeconds", "actors", "grains", "mailbox",
-                                "load", "work", "weight", "logLevel", "dc", "problem"})
+                                "outcomes", "load", "work", "weight", "logLevel", "dc", "problem"})
     if (const auto value = fields.raw(key)) json.set_raw(key, *value);
 }
 
