@@ -23,6 +23,7 @@
     "the actor replied with an error or has no handler for the message")                       \
   X(unsupported, 13, "unsupported", "the node does not support the request")                   \
   X(differs, 14, "differs", "diff has found a difference")                                     \
+  X(rolled_back, 15, "rolled-back", "a roll has failed, and its rollback has succeeded")       \
   X(interrupted, 130, "interrupted", "interrupted by SIGINT; operations on the node continue") \
   X(terminated, 143, "terminated", "terminated by SIGTERM; operations on the node continue")   \
   X(broken_pipe, 141, "broken pipe", "the reader of the output has closed the pipe; ends silently")

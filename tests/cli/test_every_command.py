@@ -40,7 +40,7 @@ NOT_SHOWN = {
     "quarantine list": {"table"},
     "quarantine release": {10, "json", "table"},  # needs a crash: integration/test_crashing_actors.py
     "cluster check": {13},         # needs a node that has not joined its cluster yet
-    "cluster roll": {1, 4, 8, 9, 10, 11},  # needs a cluster: integration/test_roll.py
+    "cluster roll": {1, 4, 8, 9, 10, 11, 15},  # needs a cluster: integration/test_roll.py
     "cordon": {4, 10},             # need a cluster: integration/test_drain.py and test_failed_members.py
     "uncordon": {4, 10},
     "apply": {9},                  # an operator stops an actor during the wait: integration/test_apply.py

@@ -38,7 +38,8 @@ UNOBSERVED = {
     "stop": {"--if-exists"}, "passivate": {"--if-exists"}, "config check": {"--elsewhere"}, "tree": {"--descendants"},
     # These need members that restart; see integration/test_roll.py.
     "cluster roll": {"--exec-timeout", "--stable", "--ignore", "--take-over", "--deadline", "--actor-grace", "--concurrency", "--force",
-                     "--accept-losses", "--require-lossless", "--amend", "--members", "--dry-run", "--wait-timeout", "--yes", "--jq"},
+                     "--accept-losses", "--require-lossless", "--amend", "--members", "--verify", "--canary",
+                     "--dry-run", "--wait-timeout", "--yes", "--jq"},
 }
 # For commands whose first example does not suit.
 LINES = {"reinstate": "reinstate a", "completion": "completion bash", "debug bundle": "debug bundle -f goaktd.toml",

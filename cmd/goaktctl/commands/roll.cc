@@ -1,10 +1,8 @@
 #include "command.h"
 #include "commands/drain.h"
-#include "commands/roll_record.h"
 #include "commands/shell_command.h"
 #include "exit_codes.h"
 #include "goakt/base/async/poll_loop.h"
-#include "goakt/base/checked_time.h"
 #include "goakt/base/formats/counted.h"
 #include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/hash.h"
@@ -19,13 +17,14 @@
 #include "session.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <functional>
 #include <memory>
-#include <tuple>
+#include <span>
 #include <utility>
 
-// The rolling restart. docs/internals/moves.md#rolling-restarts-and-schedules explains why it never
-// has two nodes out of service.
+// The client of a rolling restart. The nodes decide each step (goakt/node/roll/machine.h); this runs
+// the commands that they ask for, and prints.
 
 namespace goaktctl {
 
@@ -36,10 +35,13 @@ using std::chrono::milliseconds;
 
 struct RollOptions {
   std::string exec;
+  std::string verify;
+  std::string undo_exec;
   milliseconds exec_timeout = std::chrono::minutes(5);
   milliseconds stable = std::chrono::seconds(3);
   std::vector<std::string> ignored;
   std::int64_t members = 0;
+  std::int64_t canaries = 0;
   bool amends = false;
   bool is_forced = false;
   bool takes_over = false;
@@ -47,8 +49,46 @@ struct RollOptions {
   std::function<Json()> drain_body;
 };
 
-constexpr std::string_view kTakeOverHint =
-    "if the command has ended, also on the node's machine, add --take-over";
+constexpr const char* kRollTarget = "/v1/cluster/roll";
+constexpr goakt::Backoff kRollPause{milliseconds(50), milliseconds(250)};
+// A step includes a check of the cluster, and may move actors.
+constexpr milliseconds kStepTimeout{15'000};
+// A command that has failed may have stopped the only endpoint for good.
+constexpr milliseconds kFailureReportTimeout{10'000};
+constexpr std::size_t kMaxReportedBytes = 2'000;
+
+// A value, or why a roll does not have it.
+template <class T = void>
+using OrFailure = tl::expected<T, CallFailure>;
+
+// A failure that goaktctl has detected, in the form of those that nodes report.
+tl::unexpected<CallFailure> roll_failure(int exit, std::string_view code, std::string_view detail,
+                                         std::string_view hint = {}) {
+  CallFailure failure;
+  failure.code = failure.title = code;
+  failure.detail = detail;
+  failure.exit = exit;
+  failure.hint = hint;
+  Json document{{"title", code}, {"code", code}, {"detail", detail}};
+  if (!hint.empty()) document.set("hint", hint);
+  failure.document = document.dump();
+  return tl::unexpected(std::move(failure));
+}
+
+// Converts the `refusal` or the `failure` of a step.
+tl::unexpected<CallFailure> failure_of_step(const Json& failure) {
+  constexpr std::pair<std::string_view, int> kExits[] = {
+      {"roll-conflict", Exit::conflict},   {"roll-rejected", Exit::conflict},
+      {"command-changed", Exit::conflict}, {"not-drained", Exit::conflict},
+      {"wait-timeout", Exit::wait_timeout}, {"not-restarted", Exit::impossible},
+      {"unhealthy", Exit::unhealthy},      {"rejected", Exit::unhealthy},
+      {"unsupported", Exit::unsupported}};
+  const std::string code = failure.text("code");
+  int exit = Exit::failed;
+  for (const auto& [known, its_exit] : kExits)
+    if (known == code) exit = its_exit;
+  return roll_failure(exit, code, failure.text("detail"), failure.text("hint"));
+}
 
 // -- The command for a node
 
@@ -79,35 +119,6 @@ OrFailure<std::string> command_for(std::string command, const Json& node) {
   return command;
 }
 
-// -- Members
-
-// GoAkt (Go) members cannot be drained.
-bool is_rolled(const Json& node) {
-  return node.text("impl") == "cpp";
-}
-
-RollPosition position_of(const Json& node) {
-  return {node.text("name"), node.text("birthdate")};
-}
-
-// The youngest process is first and the leader last, so that leadership moves only once.
-bool is_rolled_before(const RollPosition& a, const RollPosition& b) {
-  return std::tuple(parse_time(a.birthdate), a.node) > std::tuple(parse_time(b.birthdate), b.node);
-}
-
-// Returns an empty text if the member serves calls.
-std::string why_out_of_service(const Json& node) {
-  const std::string state = node.text("state");
-  if (state != "active" && state != "cordoned") return node.text("name") + " is " + state;
-  return is_rolled(node) && !node.is_true("ready") ? node.text("name") + " is not ready" : "";
-}
-
-std::string remedy_for_member(const Json& node) {
-  return (node.text("state") == "drained" ? "return it to service with: goaktctl uncordon "
-                                          : "see goaktctl members ") +
-         goakt::hint_word("node", node.text("name"));
-}
-
 // Fails if the plan or the result of a drain leaves an actor on the node.
 // A singleton that moves later is no obstacle, and neither is an actor that has ended meanwhile.
 OrFailure<> check_nothing_stays(const std::string& node, const std::vector<Json>& staying,
@@ -125,34 +136,33 @@ OrFailure<> check_nothing_stays(const std::string& node, const std::vector<Json>
                       "stop them, or add --force");
 }
 
-// -- Waiting
-
-tl::unexpected<CallFailure> not_yet(std::string_view obstacle, std::string_view hint = {}) {
-  return roll_failure(Exit::unhealthy, "unhealthy", obstacle, hint);
-}
-
 // Returns true if a restart, or a concurrent change, can cause the failure for a while.
 bool may_pass(const CallFailure& failure) {
-  return failure.exit == Exit::unhealthy || failure.exit == Exit::not_applied ||
-         failure.exit == Exit::outcome_unknown || failure.code == "version-mismatch" ||
-         failure.code == "drain-in-progress";
+  return failure.exit == Exit::not_applied || failure.exit == Exit::outcome_unknown ||
+         failure.code == "version-mismatch" || failure.code == "drain-in-progress";
 }
 
 std::string duration_words(goakt::Duration time) {
   return short_duration(std::chrono::duration<double>(time).count());
 }
 
+// Returns null if the list has no item of that name.
+const Json* find_named(std::span<const Json> items, const std::string& name) {
+  const auto found =
+      std::ranges::find_if(items, [&](const Json& item) { return item.text("name") == name; });
+  return found == items.end() ? nullptr : &*found;
+}
+
 class Roll {
  public:
-  Roll(Session& session, const RollOptions& o) : session_(session), o_(o), record_(session) {}
+  Roll(Session& session, const RollOptions& o) : session_(session), o_(o) {}
 
   int run() {
-    if (const auto loaded = record_.load(); !loaded) return session_.report(loaded.error());
-    if (o_.cancels) return cancel();
-    // Each member needs up to four seconds for its part of the check.
-    session_.client().set_timeout(
-        std::max(session_.settings().duration("timeout"), milliseconds(6'000)));
-    const auto steps = plan();
+    const auto stored = get(kRollTarget);
+    if (!stored) return session_.report(stored.error());
+    session_.client().set_timeout(std::max(session_.settings().duration("timeout"), kStepTimeout));
+    if (o_.cancels) return cancel(stored->text("node"));
+    const auto steps = plan(stored->text("node"));
     if (!steps) return session_.report(steps.error());
     if (session_.settings().on("dry-run")) return print_plan(*steps);
     std::vector<std::string> names;
@@ -163,19 +173,16 @@ class Roll {
     for (const std::string& line : losses_) session_.info(line);
     if (const auto exit = session_.confirm("restart " + joined_words(names), "roll")) return *exit;
 
-    const auto ended = roll_all();
+    const auto ended = follow();
     set_exit_message({});
-    if (ended) at_.reset();
-    // The state of a roll that another run has is not ours to describe.
-    if (!ended && ended.error().code == "roll-conflict") return session_.report(ended.error());
+    // A roll that was refused, or that another run has, is not ours to describe.
+    if (!ended && (roll_.is_null() || roll_.find("refusal"))) return session_.report(ended.error());
     print_members();
-    return ended ? Exit::ok : report_stop(ended.error());
+    return ended ? report_end() : report_stop(ended.error());
   }
 
  private:
-  using Attempt = std::function<OrFailure<>()>;
-
-  // -- Observations
+  // -- Requests
 
   OrFailure<Json> get(std::string_view target) {
     return Session::parse(session_.client().get(target));
@@ -186,278 +193,227 @@ class Roll {
       members_.clear();
       for (const Json& node : list.items("items"))
         if (node.text("state") != "failed") members_.push_back(node);
-      std::ranges::sort(members_, is_rolled_before, position_of);
     });
   }
 
-  // Returns null if the node at the position is not a member.
-  const Json* current() const {
-    const auto found = std::ranges::find_if(
-        members_, [this](const Json& node) { return node.text("name") == at_->node; });
-    return found == members_.end() ? nullptr : &*found;
-  }
+  milliseconds wait_timeout() const { return session_.settings().duration("wait-timeout"); }
 
-  bool has_old_process() const {
-    return current() != nullptr && current()->text("birthdate") == at_->birthdate;
-  }
-
-  // Returns true if the member comes after the position.
-  bool is_pending(const Json& node) const {
-    return is_rolled(node) && node.text("name") != at_->node &&
-           is_rolled_before(*at_, position_of(node));
-  }
-
-  // Unlike the clocks of operators' machines, those of the members are checked to agree.
-  OrFailure<std::int64_t> cluster_time() {
-    return get("/v1/version").map([](const Json& version) {
-      return static_cast<std::int64_t>(version.number("unixTime").value_or(0) * 1'000);
-    });
-  }
-
-  // Succeeds if no member but `exempt` is out of service, and no finding is critical.
-  OrFailure<> check(const std::string& exempt = {}) {
-    if (auto read = read_members(); !read) return read;
-    for (const Json& node : members_)
-      if (const std::string why = why_out_of_service(node);
-          !why.empty() && node.text("name") != exempt)
-        return not_yet(why, remedy_for_member(node));
-    if (members_.size() < size_)
-      return not_yet("only " + std::to_string(members_.size()) + " of " + std::to_string(size_) +
-                     " members are present; if that is intended, use --members " +
-                     std::to_string(members_.size()));
-    const auto report = get("/v1/cluster/check");
-    if (!report) return tl::unexpected(report.error());
-    for (const Json& finding : report->items("findings")) {
-      const std::string kind = finding.text("check");
-      // The drain decides whether enough members are active, and causes "cordoned" if it is forced.
-      if (finding.text("severity") == "critical" && kind != "cordoned" &&
-          std::ranges::count(o_.ignored, kind) == 0)
-        return not_yet("the check reports " + kind + ": " + finding.text("detail"));
-    }
-    return {};
-  }
-
-  // An operator may have uncordoned the node since its drain.
-  OrFailure<> check_still_drained() const {
-    if (o_.is_forced || !has_old_process()) return {};
-    const std::string state = current()->text("state");
-    if (state == "drained") return {};
-    if (state != "active" && state != "cordoned") return not_yet(at_->node + " is " + state);
-    return roll_failure(Exit::conflict, "not-drained", at_->node + " is no longer drained");
-  }
-
-  // Succeeds if the command of an earlier run can no longer restart the node.
-  OrFailure<> check_command_ended() {
-    if (!at_ || at_->command_deadline == 0 || o_.takes_over) return {};
-    return cluster_time().and_then([this](std::int64_t now) -> OrFailure<> {
-      const milliseconds left(at_->command_deadline - now);
-      if (left.count() <= 0) return {};
-      return not_yet("the command may restart " + at_->node + " for another " +
-                     duration_words(left));
-    });
-  }
-
-  // -- Retries
-
-  // Repeats the attempt until it has succeeded for the time `stable`, at most for --wait-timeout.
-  OrFailure<> retry(const std::string& goal, const Attempt& attempt, milliseconds stable = {}) {
-    const goakt::Clock& clock = goakt::SystemClock::instance();
-    const milliseconds limit = session_.settings().duration("wait-timeout");
-    const goakt::TimePoint begin = clock.now();
-    goakt::TimePoint last_failure = begin;
-    StatusLine status(session_.shows_progress());
-    constexpr goakt::Backoff kPause{milliseconds(50), milliseconds(500)};
-    for (goakt::PollLoop poll(kPause);; poll.pause()) {
-      auto outcome = attempt();
-      const goakt::TimePoint now = clock.now();
-      if (outcome ? now >= goakt::time_after(last_failure, stable) : !may_pass(outcome.error()))
-        return outcome;
-      const std::string text = "waiting for " + goal + " after " + duration_words(now - begin) +
-                               (outcome ? "" : ": " + outcome.error().detail);
-      if (!outcome && limit.count() > 0 && now >= goakt::time_after(begin, limit))
-        return roll_failure(Exit::wait_timeout, "wait-timeout", "gave up " + text);
-      if (!outcome) last_failure = now;
-      status.show(printable(text));
+  // Repeats the request while its failure may pass. A limit of 0 is none.
+  static OrFailure<Json> retry(const std::string& goal, milliseconds limit,
+                               const std::function<OrFailure<Json>()>& request) {
+    for (goakt::PollLoop poll(kRollPause, limit.count() > 0 ? limit : goakt::kLongestTimespan);;) {
+      auto response = request();
+      if (response || !may_pass(response.error())) return response;
+      if (!poll.pause())
+        return roll_failure(Exit::wait_timeout, "wait-timeout",
+                            "gave up waiting for " + goal + ": " + response.error().detail);
     }
   }
 
-  // The same, but only while no other run has changed the record.
-  OrFailure<> await(const std::string& goal, const Attempt& attempt, milliseconds stable = {}) {
-    return retry(
-        goal, [&] { return record_.verify().and_then(attempt); }, stable);
-  }
-
-  OrFailure<> store(const std::optional<RollPosition>& next) {
-    return retry("the record of the roll", [&] { return record_.store(next); });
-  }
-
-  // -- The plan
-
-  std::string command_hash() const { return goakt::stable_hash_text(o_.exec, 8); }
-
-  OrFailure<Json> request_drain(const Json& node, bool only_plans) {
-    Json body = o_.drain_body();
-    body.set("force", o_.is_forced).set("keepCordoned", false);
-    // A reason would hide that of the cordon.
-    if (!node.find("cordon")) body.set("reason", "rolling restart");
-    Query query(item_target("/v1/nodes", node.text("name"), "/drain"));
-    // With --dry-run, the client adds the parameter.
+  // With --dry-run, the client adds the parameter.
+  OrFailure<Json> post(const std::string& path, const Json& body, bool only_plans) {
+    Query query(path);
     query.add_switch("dryRun", only_plans && !session_.settings().on("dry-run"));
     return Session::parse(session_.client().post(query.target(), body.dump()));
   }
 
-  // Finds the position, and returns what remains to be done for each node. A new roll is refused
-  // here if one of its drains would be, so that it does not stop halfway.
-  OrFailure<std::vector<Json>> plan() {
-    if (const auto read = read_members(); !read) return tl::unexpected(read.error());
-    at_ = record_.position();
-    const bool is_new = !at_;
-    if (is_new) {
-      const auto first = std::ranges::find_if(members_, is_rolled);
-      if (first == members_.end())
-        return roll_failure(Exit::unsupported, "unsupported", "no member runs goaktd");
-      at_ = position_of(*first);
-      if (const auto healthy = check(at_->node); !healthy) return tl::unexpected(healthy.error());
-    } else {
-      session_.info("an unfinished roll is at " + printable(at_->node));
-      // The nodes before the position would pass for restarted by this command.
-      if (at_->command_hash != command_hash() && !o_.amends)
-        return roll_failure(Exit::conflict, "command-changed",
-                            "the unfinished roll at " + at_->node + " has another command",
-                            "to use this one for the remaining nodes only, add --amend; to start "
-                            "over with all nodes, first run: goaktctl cluster roll --cancel");
+  OrFailure<Json> request_step(bool only_plans) {
+    Json body = {{"run", run_},
+                 {"first", roll_.text("run") != run_},
+                 {"revision", roll_.count("revision").value_or(0)},
+                 {"reportedTurn", reported_turn_},
+                 {"commandHash", goakt::stable_hash_text(o_.exec, 8)},
+                 {"execTimeoutMs", o_.exec_timeout.count()},
+                 {"stableMs", o_.stable.count()},
+                 {"waitTimeoutMs", wait_timeout().count()},
+                 {"ignore", o_.ignored},
+                 {"members", o_.members},
+                 {"canaries", o_.canaries},
+                 {"amend", o_.amends},
+                 {"takeOver", o_.takes_over},
+                 {"force", o_.is_forced},
+                 {"verify", !o_.verify.empty()},
+                 {"undo", !o_.undo_exec.empty()}};
+    if (!report_) {
+      const CallFailure& failure = report_.error();
+      body.set("failureCode", failure.code.empty() ? "failed" : failure.code);
+      body.set("failureDetail", failure.detail.substr(0, kMaxReportedBytes));
+      body.set("failureHint", failure.hint.substr(0, kMaxReportedBytes));
     }
-    size_ =
-        std::max<std::size_t>(members_.size() + (current() == nullptr ? 1 : 0),
-                              o_.members > 0 ? static_cast<std::size_t>(o_.members) : at_->members);
+    return post(std::string(kRollTarget) + "/step", body, only_plans);
+  }
+
+  OrFailure<Json> request_drain(const std::string& name, bool only_plans) {
+    Json body = o_.drain_body();
+    body.set("force", o_.is_forced).set("keepCordoned", false);
+    // A reason would hide that of the cordon.
+    if (const Json* const member = find_named(members_, name); member && !member->find("cordon"))
+      body.set("reason", "rolling restart");
+    if (const Json* const targets = roll_.find("targets")) body.set("to", *targets);
+    return post(item_target("/v1/nodes", name, "/drain"), body, only_plans);
+  }
+
+  // -- The plan
+
+  // Returns what remains to be done for each node. A new roll is refused here if one of its drains
+  // would be, so that it does not stop halfway. `at` is the node of an unfinished roll.
+  OrFailure<std::vector<Json>> plan(const std::string& at) {
+    if (const auto checked = read_members().and_then([this] { return check_members(); }); !checked)
+      return tl::unexpected(checked.error());
+    if (!at.empty()) session_.info("an unfinished roll is at " + printable(at));
+    const auto first = request_step(/*only_plans=*/true);
+    if (!first) return tl::unexpected(first.error());
+    if (const Json* const refusal = first->find("detail.refusal")) return failure_of_step(*refusal);
+    const bool undoes = first->find("detail.rejection") != nullptr;
     std::vector<Json> steps;
-    if (!has_old_process()) steps.push_back({{"name", at_->node}});
-    for (const Json& node : members_) {
-      if (!is_rolled(node))
-        session_.info("warning: " + cell_at(node, "name") + " does not run goaktd, and is skipped");
-      if (!is_pending(node) && !(&node == current() && has_old_process())) continue;
-      const auto command = command_for(o_.exec, node);
+    for (const Json& node : first->items("detail.result.nodes")) {
+      const std::string progress = node.text("roll");
+      if (undoes ? progress == "pending" || progress == "undone" : progress == "restarted") continue;
+      const auto command = command_for(undoes ? o_.undo_exec : o_.exec, node);
       if (!command) return tl::unexpected(command.error());
       steps.push_back({{"name", node.text("name")}, {"command", *command}});
-      if (!is_new) continue;
-      const auto drain = request_drain(node, /*only_plans=*/true);
-      if (!drain) return tl::unexpected(drain.error());
-      steps.back().set("drain", drain->text("summary"));
-      if (const Json* const losses = drain->find("detail.losses"))
-        steps.back().set("losses", *losses);
-      for (const std::string& line : planned_loss_lines(*drain))
-        losses_.push_back(cell_at(node, "name") + ": " + line);
-      if (o_.is_forced) continue;
-      std::vector<Json> staying;
-      for (const Json& move : drain->items("detail.moves"))
-        if (!move.find("to")) staying.push_back(move);
-      if (const auto empty =
-              check_nothing_stays(node.text("name"), staying, /*has_unlisted=*/false);
-          !empty)
-        return tl::unexpected(empty.error());
+      if (!at.empty()) continue;
+      if (const auto planned = plan_drain(steps.back()); !planned)
+        return tl::unexpected(planned.error());
     }
     return steps;
   }
 
+  OrFailure<> check_members() {
+    bool has_goaktd = false;
+    for (const Json& node : members_) {
+      if (node.text("impl") != "cpp") {
+        session_.info("warning: " + cell_at(node, "name") + " does not run goaktd, and is skipped");
+        continue;
+      }
+      has_goaktd = true;
+      for (const std::string& pattern : {o_.exec, o_.verify, o_.undo_exec})
+        if (const auto command = command_for(pattern, node); !command)
+          return tl::unexpected(command.error());
+    }
+    if (has_goaktd) return {};
+    return roll_failure(Exit::unsupported, "unsupported", "no member runs goaktd");
+  }
+
+  OrFailure<> plan_drain(Json& step) {
+    const std::string name = step.text("name");
+    const auto drain = request_drain(name, /*only_plans=*/true);
+    if (!drain) return tl::unexpected(drain.error());
+    step.set("drain", drain->text("summary"));
+    if (const Json* const losses = drain->find("detail.losses")) step.set("losses", *losses);
+    for (const std::string& line : planned_loss_lines(*drain))
+      losses_.push_back(printable(name) + ": " + line);
+    if (o_.is_forced) return {};
+    std::vector<Json> staying;
+    for (const Json& move : drain->items("detail.moves"))
+      if (!move.find("to")) staying.push_back(move);
+    return check_nothing_stays(name, staying, /*has_unlisted=*/false);
+  }
+
   // -- The steps
 
-  OrFailure<> roll_all() {
-    if (auto ended = await_earlier_command(); !ended) return ended;
-    const std::string run = goakt::make_ulid();
-    for (;;) {
-      at_->run = run;
-      at_->command_deadline = 0;
-      at_->command_hash = command_hash();
-      at_->members = size_;
-      if (auto rolled = store(at_).and_then([this] { return roll_node(); }); !rolled) return rolled;
-      const auto next =
-          std::ranges::find_if(members_, [this](const Json& node) { return is_pending(node); });
-      if (next == members_.end()) return store(std::nullopt);
-      at_ = position_of(*next);
+  // Returns when the roll has ended, paused or stopped.
+  OrFailure<> follow() {
+    StatusLine status(session_.shows_progress());
+    const goakt::TimePoint begin = goakt::SystemClock::instance().now();
+    for (goakt::PollLoop poll(kRollPause);;) {
+      if (auto taken = take_step(); !taken) return taken;
+      const std::string state = roll_.text("state"), awaited = roll_.text("waitsFor");
+      const std::uint64_t turn = roll_.count("turn").value_or(0);
+      status.clear();
+      for (const Json& note : roll_.items("notes")) session_.info(printable(note.text()));
+      if (roll_.text("run") != run_) {
+        if (std::exchange(reported_turn_, turn) == 0) announce("waiting for " + awaited);
+        if (wait_timeout().count() > 0 &&
+            goakt::SystemClock::instance().now() - begin >= wait_timeout())
+          return roll_failure(Exit::wait_timeout, "wait-timeout", "gave up waiting for " + awaited);
+      } else if (state == "finished" || state == "undone" || state == "paused") {
+        return {};
+      } else if (state == "stopped") {
+        if (!report_ && report_.error().code == roll_.text("failure.code")) return report_;
+        return failure_of_step(roll_["failure"]);
+      } else if (turn != reported_turn_) {
+        report_ = enter(state);
+        reported_turn_ = turn;
+        poll.reset();
+      }
+      if (awaited.empty()) continue;
+      if (state == "checking" && std::exchange(obstacle_, awaited) != awaited)
+        announce("waiting for " + awaited);
+      status.show(printable("waiting for " + awaited));
+      poll.pause();
     }
   }
 
-  // If the run that has started the command is alive, it changes the record, and this run ends.
-  OrFailure<> await_earlier_command() {
-    if (check_command_ended()) return {};
-    announce("an earlier command may still restart it; if that has ended, use --take-over");
-    return await("the timeout of that command", [this] { return check_command_ended(); });
+  OrFailure<> take_step() {
+    const auto next = retry("the cluster", report_ ? wait_timeout() : kFailureReportTimeout,
+                            [this] { return request_step(/*only_plans=*/false); });
+    if (!next) return report_ ? tl::unexpected(next.error()) : report_;
+    roll_ = *next;
+    if (roll_.text("state") == "cancelled" && !roll_.find("refusal"))
+      roll_.set("refusal", {{"code", "roll-conflict"}, {"detail", "the roll has been cancelled"}});
+    if (const Json* const refusal = roll_.find("refusal")) return failure_of_step(*refusal);
+    return {};
   }
 
-  OrFailure<> roll_node() {
-    const auto check_others = [this] { return check(at_->node); };
-    // Another member may fail during the drain.
-    const auto check_again = [&] {
-      return check_others().and_then([this] { return check_still_drained(); });
-    };
-    if (has_old_process()) {
-      announce("checking the cluster");
-      auto drained = await("a healthy cluster", check_others)
-                         .and_then([this] { return drain(); })
-                         .and_then([&] { return await("a healthy cluster", check_again); });
-      if (!drained) return drained;
-    }
-    auto replaced = has_old_process() ? restart() : await_new_process();
-    if (!replaced) return replaced;
-    announce("waiting for the cluster to settle");
-    return await(
-        "the cluster to settle", [this] { return check_settled(); }, o_.stable);
+  // Says what happens in a new state, and runs its command, if it has one.
+  OrFailure<> enter(const std::string& state) {
+    if (const std::string reason = roll_.text("rejection");
+        !reason.empty() && !std::exchange(has_told_rejection_, true))
+      session_.info(printable("the new version is rejected: " + reason));
+    if (state == "draining") return drain("draining");
+    if (state == "taking-back") return drain("taking its work back");
+    if (state == "running") return execute("command", o_.exec);
+    if (state == "verifying") return execute("verification", o_.verify);
+    if (state == "undoing") return execute("undo command", o_.undo_exec);
+    if (state == "checking") announce("checking the cluster");
+    if (state == "restarting" || state == "returning") announce("waiting for a new process");
+    if (state == "settling") announce("waiting for the cluster to settle");
+    return {};
   }
 
-  OrFailure<> drain() {
-    announce("draining");
-    std::optional<Json> operation;
+  OrFailure<> drain(const std::string& purpose) {
+    announce(purpose);
+    const std::string name = roll_.text("node");
     // The drain of an interrupted run may still be in progress.
-    auto started = await("the drain to start", [&]() -> OrFailure<> {
-      if (auto read = read_members(); !read || !has_old_process()) return read;
-      return request_drain(*current(), /*only_plans=*/false).map([&](const Json& response) {
-        operation = response;
-      });
+    auto operation = retry("the drain to start", wait_timeout(), [&]() -> OrFailure<Json> {
+      if (const auto read = read_members(); !read) return tl::unexpected(read.error());
+      if (find_named(members_, name) == nullptr)
+        return roll_failure(Exit::impossible, "drain-failed", name + " is down");
+      return request_drain(name, /*only_plans=*/false);
     });
-    if (!started || !operation) return started;
+    if (!operation) return tl::unexpected(operation.error());
     const int exit = await_operation(session_, *operation);
     // A drain refuses a loss with this code, and --force is no consent to it.
     const auto is_refusal = [](const Json& one) { return one.text("code") == "invalid-argument"; };
+    const std::span<const Json> failures = operation->items("failures");
     const bool lacks_consent = !o_.drain_body().is_true("acceptLosses") &&
                                (operation->text("problem.code") == "invalid-argument" ||
-                                std::ranges::any_of(operation->items("failures"), is_refusal));
+                                std::ranges::any_of(failures, is_refusal));
     const bool is_overridden = o_.is_forced && !o_.drain_body().is_true("requireLossless") &&
                                !lacks_consent && is_finished(*operation) &&
                                operation->text("state") != "cancelled";
     if (is_overridden) return {};
-    if (exit != Exit::ok)
-      return roll_failure(exit, "drain-failed", "the drain of " + at_->node + " has not succeeded");
+    if (exit != Exit::ok) {
+      std::string detail = "the drain of " + name + " has not succeeded";
+      for (const Json& failure : failures.first(std::min<std::size_t>(failures.size(), 3)))
+        detail += "; " + failure.text("id") + ": " + failure.text("detail");
+      return roll_failure(exit, "drain-failed", detail);
+    }
     std::vector<Json> staying;
     for (const Json& actor : operation->items("result.actors"))
       if (actor.text("outcome") == "stayed") staying.push_back(actor);
-    return check_nothing_stays(at_->node, staying,
+    return check_nothing_stays(name, staying,
                                operation->count("result.remaining").value_or(0) > staying.size());
   }
 
-  // The record has the deadline for as long as the command may restart the node. That includes the
-  // time after a failure, because ssh can fail while its remote command continues.
-  OrFailure<> restart() {
-    const auto command = command_for(o_.exec, *current());
+  OrFailure<> execute(const std::string& what, const std::string& pattern) {
+    const Json* const node = find_named(roll_.items("result.nodes"), roll_.text("node"));
+    const auto command = command_for(pattern, node != nullptr ? *node : Json());
     if (!command) return tl::unexpected(command.error());
-    RollPosition running = *at_;
-    goakt::TimePoint deadline;
-    const auto set_deadline = [&] {
-      deadline = goakt::time_after(goakt::SystemClock::instance().now(), o_.exec_timeout);
-      return cluster_time().map(
-          [&](std::int64_t now) { running.command_deadline = now + o_.exec_timeout.count(); });
-    };
-    auto claimed = retry("the cluster", set_deadline).and_then([&] { return store(running); });
-    if (!claimed) return claimed;
-    return execute(*command, deadline)
-        .and_then([&] { return await_new_process(deadline); })
-        .and_then([this] { return store(at_); });
-  }
-
-  OrFailure<> execute(const std::string& command, goakt::TimePoint deadline) {
-    announce("running " + command, ", but its restart command continues");
-    const auto status = run_shell_command(
-        command, std::chrono::floor<milliseconds>(deadline - goakt::SystemClock::instance().now()));
-    const std::string subject = "the command for " + at_->node;
+    announce("running " + *command, ", but its command continues");
+    const auto status = run_shell_command(*command, o_.exec_timeout);
+    const std::string subject = "the " + what + " for " + roll_.text("node");
     if (!status && status.error().is(goakt::ErrorCode::request_timeout))
       return roll_failure(Exit::wait_timeout, "command-timeout",
                           subject + " was killed after " + duration_words(o_.exec_timeout) +
@@ -468,60 +424,34 @@ class Roll {
                                           : " cannot be started: " + status.error().message()));
   }
 
-  // A command may return before the restart, which must then begin by `deadline`.
-  OrFailure<> await_new_process(goakt::TimePoint deadline = goakt::TimePoint::max()) {
-    announce("waiting for a new process");
-    return await("a new process of " + at_->node, [&]() -> OrFailure<> {
-      if (auto read = read_members(); !read) return read;
-      if (current() == nullptr) return not_yet("it is not a member");
-      if (!has_old_process()) return {};
-      // Only a process that responds reports its version.
-      if (current()->find("version") && current()->text("state") != "leaving" &&
-          goakt::SystemClock::instance().now() >= deadline)
-        return roll_failure(Exit::impossible, "not-restarted",
-                            "the command has succeeded, but has not restarted " + at_->node +
-                                " within " + duration_words(o_.exec_timeout));
-      return not_yet("the old process is still a member");
-    });
-  }
-
-  OrFailure<> check_settled() {
-    const auto cluster = get("/v1/cluster");
-    if (!cluster) return tl::unexpected(cluster.error());
-    if (cluster->count("partitions.moving").value_or(0) != 0)
-      return not_yet("partitions of the registry are moving");
-    return check();
-  }
-
-  int cancel() {
-    at_ = record_.position();
-    // Without the record, a new roll would not wait for the command.
-    if (const auto ended = check_command_ended(); !ended)
-      return ended.error().code != "unhealthy"
-                 ? session_.report(ended.error())
-                 : session_.fail(Exit::conflict, "command-running", ended.error().detail,
-                                 std::string(kTakeOverHint));
-    const std::string summary = at_ ? "the roll at " + printable(at_->node) : "nothing";
+  // `at` is the node of the unfinished roll, if there is one.
+  int cancel(const std::string& at) {
+    const std::string summary = at.empty() ? "nothing" : "the roll at " + printable(at);
     if (const auto exit = session_.print_plan("cluster.roll", "cluster", "would cancel " + summary))
       return *exit;
-    if (const auto removed = store(std::nullopt); !removed) return session_.report(removed.error());
-    if (!session_.out().is_plain_table()) session_.out().document({{"cancelled", at_.has_value()}});
-    session_.info(!at_ ? "no roll is unfinished"
-                       : "cancelled " + summary + "; if it is still drained: goaktctl uncordon " +
-                             goakt::hint_word("node", at_->node));
+    const auto ended = retry("the cluster", wait_timeout(), [this] {
+      return Session::parse(session_.client().call({"DELETE", kRollTarget, "", "", {}}));
+    });
+    if (!ended) return session_.report(ended.error());
+    if (!session_.out().is_plain_table()) session_.out().document({{"cancelled", !at.empty()}});
+    session_.info(at.empty() ? "no roll is unfinished" : "cancelled " + summary);
+    for (const Json& note : ended->items("notes")) session_.info(printable(note.text()));
+    if (!at.empty() && !o_.takes_over && ended->is_true("commandMayRun"))
+      session_.info("warning: its last command may still restart " + printable(at));
     return Exit::ok;
   }
 
   // -- Output
 
   void announce(const std::string& step, const std::string& if_interrupted = {}) {
-    const auto total = std::ranges::count_if(members_, is_rolled) + (current() == nullptr ? 1 : 0);
-    const auto pending =
-        std::ranges::count_if(members_, [this](const Json& node) { return is_pending(node); });
-    set_exit_message("\nthe roll has stopped at " + at_->node + if_interrupted +
+    const std::string name = roll_.text("node");
+    const std::span<const Json> nodes = roll_.items("result.nodes");
+    const Json* const node = find_named(nodes, name);
+    const auto number = node == nullptr ? 0 : node - nodes.data() + 1;
+    set_exit_message("\nthe roll has stopped at " + name + if_interrupted +
                      "; to resume, run the roll again\n");
-    session_.info(printable("[" + std::to_string(total - pending) + "/" + std::to_string(total) +
-                            "] " + at_->node + ": " + step));
+    session_.info(printable("[" + std::to_string(number) + "/" + std::to_string(nodes.size()) +
+                            "] " + name + ": " + step));
   }
 
   int print_plan(const std::vector<Json>& steps) {
@@ -544,12 +474,6 @@ class Roll {
     return Exit::ok;
   }
 
-  const char* progress_of(const Json& node) const {
-    if (at_ && node.text("name") == at_->node) return "unfinished";
-    if (!is_rolled(node)) return "skipped";
-    return at_ && is_pending(node) ? "pending" : "restarted";
-  }
-
   void print_members() {
     static const Schema schema{"RolledNode",
                                "node",
@@ -560,45 +484,76 @@ class Roll {
                                 {"VERSION", "version", FieldType::text, 70},
                                 {"APP", "appVersion", FieldType::text, 80}}};
     const bool is_current = read_members().has_value();
+    const std::span<const Json> rolled = roll_.items("result.nodes");
     std::vector<Json> rows = members_;
-    if (at_ && current() == nullptr) rows.push_back({{"name", at_->node}, {"state", "absent"}});
+    for (const Json& node : rolled)
+      if (find_named(members_, node.text("name")) == nullptr)
+        rows.push_back({{"name", node.text("name")}, {"state", "absent"}});
     std::ranges::sort(rows, {}, [](const Json& row) { return row.text("name"); });
     for (Json& row : rows) {
-      row.set("roll", progress_of(row));
+      const Json* const node = find_named(rolled, row.text("name"));
+      row.set("roll", node != nullptr ? node->text("roll") : "skipped");
       if (!is_current) row.set("state", "unknown");
     }
     session_.out().list(schema, rows);
     static_cast<void>(session_.out().flush());
   }
 
+  int report_end() {
+    if (roll_.text("state") == "undone")
+      return session_.fail(Exit::rolled_back, "rolled-back",
+                           printable("the roll was rolled back: " + roll_.text("rejection")));
+    std::vector<std::string> untested;
+    for (const Json& kind : roll_.items("result.untested")) untested.push_back(kind.text());
+    if (roll_.items("result.tested").empty())
+      session_.info("nothing was tested, because no messages reached the new version");
+    else if (!untested.empty())
+      session_.info(printable("not tested, for lack of messages: " + joined_words(untested)));
+    if (roll_.text("state") == "paused")
+      session_.info("the roll pauses after " + cell_at(roll_, "node") +
+                    "; to continue, run it again");
+    return Exit::ok;
+  }
+
   int report_stop(const CallFailure& failure) {
-    const std::string remedy = !failure.hint.empty()  ? failure.hint
-                               : current() == nullptr ? "start " + at_->node
-                                                      : "remove the cause";
-    const std::int64_t deadline = record_.position() ? record_.position()->command_deadline : 0;
-    const bool next_run_waits = deadline != 0 && cluster_time().value_or(0) < deadline;
+    const std::string name = roll_.text("node");
+    std::string hint = !failure.hint.empty()                  ? failure.hint
+                       : find_named(members_, name) == nullptr ? "start " + name
+                                                               : "remove the cause";
+    if (failure.code != "rejected") hint += "; then run the roll again, or abandon it with --cancel";
+    if (roll_.is_true("commandMayRun"))
+      hint += "; if the command has ended, also on the node's machine, add --take-over";
     return session_.fail(failure.exit, failure.code,
-                         "the roll has stopped at " + at_->node + ": " + failure.detail,
-                         remedy + "; then run the roll again, or abandon it with --cancel" +
-                             (next_run_waits ? "; " + std::string(kTakeOverHint) : ""));
+                         printable("the roll has stopped at " + name + ": " + failure.detail),
+                         printable(hint));
   }
 
   Session& session_;
   const RollOptions& o_;
-  RollRecord record_;
-  std::optional<RollPosition> at_;
-  std::vector<Json> members_;        // as last seen, in the order of the roll, without failed ones
-  std::size_t size_ = 0;             // the number of members that the cluster must keep
+  const std::string run_ = goakt::make_ulid();
+  Json roll_;  // the response to the last step
+  // The last turn that this run has seen, and how its command has ended.
+  std::uint64_t reported_turn_ = 0;
+  OrFailure<> report_;
+  std::string obstacle_;  // the last one that was announced
+  bool has_told_rejection_ = false;
+  std::vector<Json> members_;        // as last seen, without failed ones
   std::vector<std::string> losses_;  // the lines of the plan that name them
 };
+
+bool names_node(const std::string& command) {
+  return std::ranges::any_of(kNodePlaceholders, [&](const auto& placeholder) {
+    return command.find(placeholder.first) != std::string::npos;
+  });
+}
 
 int run_roll(Session& session, const RollOptions& o) {
   if (!o.cancels && o.exec.empty()) return session.usage("--exec is required");
   // Such a command would restart one node while another is drained.
-  if (!o.cancels && std::ranges::none_of(kNodePlaceholders, [&](const auto& placeholder) {
-        return o.exec.find(placeholder.first) != std::string::npos;
-      }))
+  if (!o.cancels && !names_node(o.exec))
     return session.usage("--exec must contain {node} or {host}");
+  if (!o.undo_exec.empty() && !names_node(o.undo_exec))
+    return session.usage("--undo-exec must contain {node} or {host}");
   return Roll(session, o).run();
 }
 
@@ -610,11 +565,17 @@ std::vector<Command> roll_commands() {
       {"--exec", &o->exec,
        "shell command that restarts a node; must contain {node} (its name) or {host} (its "
        "address)"},
+      {"--verify", &o->verify,
+       "shell command that runs after each node; if it fails, the new version is rejected"},
+      {"--undo-exec", &o->undo_exec,
+       "shell command like --exec that restores the old version if the roll fails"},
+      Flag{"--canary", &o->canaries, "pause after this many nodes, until the roll is run again"}
+          .positive(),
       Flag{"--exec-timeout", &o->exec_timeout,
            "time for the command to end, and for the old process to stop"}
           .positive(),
-      {"--stable", &o->stable, "time for which the cluster must be settled after each node"},
-      {"--ignore", &o->ignored, "critical finding that does not stop the roll; repeatable"},
+      {"--stable", &o->stable, "time for which each new node is watched; a tenth of it without actors"},
+      {"--ignore", &o->ignored, "critical finding, or comparison, that does not stop the roll; repeatable"},
       {"--amend", &o->amends, "continue an unfinished roll with another command"},
       Flag{"--members", &o->members,
            "number of members that the cluster must keep, if it has shrunk on purpose"}
@@ -630,7 +591,7 @@ std::vector<Command> roll_commands() {
       .noun = "cluster",
       .verb = "roll",
       .summary = "Drain and restart one node after the other, or continue an unfinished roll",
-      .http = "POST /v1/nodes/{node}/drain, PUT /v1/cluster/roll",
+      .http = "POST /v1/nodes/{node}/drain, POST /v1/cluster/roll/step",
       .examples = {"goaktctl cluster roll --exec 'ssh {node} systemctl restart goaktd'",
                    "goaktctl cluster roll --exec './deploy.sh {host}' --dry-run",
                    "goaktctl cluster roll --cancel"},
@@ -638,7 +599,7 @@ std::vector<Command> roll_commands() {
       .alternatives = {{"--cancel"}, of_rolling},
       .run = [o](Session& session) { return run_roll(session, *o); },
       .exits = {Exit::failed, Exit::conflict, Exit::wait_timeout, Exit::impossible, Exit::partial,
-                Exit::unhealthy, Exit::unsupported},
+                Exit::unhealthy, Exit::unsupported, Exit::rolled_back},
       .takes_node = false,
       .prints = Prints::document,
       .drives_steps = true,

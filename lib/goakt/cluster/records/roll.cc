@@ -2,17 +2,68 @@
 
 #include "goakt/cluster/records/codec.h"
 
+#include <array>
+#include <cstddef>
+
 namespace goakt::records {
 
+static void record_fields(Is<RolledNode> auto& node, auto field) {
+  field(1, node.name);
+  field(2, node.host);
+  field(3, node.progress);
+  field(4, node.birthdate);
+  field(5, node.is_held);
+  field(6, node.is_taken_back);
+}
+
+static void record_fields(Is<RollFailure> auto& failure, auto field) {
+  field(1, failure.code);
+  field(2, failure.detail);
+  field(3, failure.hint);
+}
+
+static void record_fields(Is<Attempts> auto& attempts, auto field) {
+  field(1, attempts.all);
+  field(2, attempts.failed);
+}
+
+static void record_fields(Is<KindTrial> auto& trial, auto field) {
+  field(1, trial.old_mark);
+  field(2, trial.new_mark);
+  field(3, trial.has_passed);
+  field(4, trial.is_slow);
+}
+
 static void record_fields(Is<Roll> auto& roll, auto field) {
-  field(1, roll.node);
-  field(2, roll.birthdate);
-  field(3, roll.run);
-  field(4, roll.command_deadline_ms);
+  field(1, roll.state);
+  field(2, roll.nodes);
+  field(3, roll.node);
+  field(4, roll.run);
   field(5, roll.command_hash);
   field(6, roll.members);
+  field(7, roll.command_deadline);
+  field(8, roll.id);
+  field(9, roll.by);
+  field(10, roll.started);
+  field(11, roll.turn);
+  field(12, roll.since);
+  field(13, roll.watched_since);
+  field(14, roll.has_shared);
+  field(15, roll.kinds);
+  field(16, roll.rejection);
+  field(17, roll.rest);
+  field(18, roll.failure);
 }
 
 const Kind<Roll> kRolls = kind_of<Roll>("roll");
+
+std::string_view to_string(RollState state) {
+  constexpr std::array<std::string_view, 18> kNames{
+      "none",      "checking", "draining",  "drained",   "running",     "restarting",
+      "settling",  "watching", "verifying", "rejecting", "taking-back", "undoing",
+      "returning", "paused",   "stopped",   "finished",  "undone",      "cancelled"};
+  const auto number = static_cast<std::size_t>(state);
+  return number < kNames.size() ? kNames[number] : "unknown";
+}
 
 }  // namespace goakt::records

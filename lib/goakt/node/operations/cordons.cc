@@ -36,6 +36,18 @@ coro::Task<OrProblem<void>> Cordons::set_cordoned(bool is_cordoned, const Cause&
   co_return OrProblem<void>();
 }
 
+coro::Task<OrProblem<void>> Cordons::end_drain(const Cause& cause) {
+  co_await drainer_.end();
+  if (const auto idle = drainer_.check_no_drain(); !idle) co_return idle;
+  const NodeState after = state_.has_cordon_rule() ? NodeState::cordoned : NodeState::active;
+  co_await state_.enter(after, cause);
+  co_return OrProblem<void>();
+}
+
+OrProblem<void> Cordons::undrain(const Cause& cause) {
+  return runner_.block_on(end_drain(cause));
+}
+
 OrProblem<void> Cordons::cordon(const Cause& cause) {
   return runner_.block_on(set_cordoned(true, cause));
 }

@@ -15,7 +15,7 @@ class GOAKT_INTERNAL_API Cordons {
  public:
   // The arguments must outlive it, and the runner must be closed before it is destroyed.
   Cordons(const Dependencies& deps, OperationRunner& runner, OwnState& state,
-          const Drainer& drainer)
+          Drainer& drainer)
       : deps_(deps), runner_(runner), state_(state), drainer_(drainer) {}
 
   // Both block until the other members know the new state, for a second at most, and succeed if
@@ -23,16 +23,20 @@ class GOAKT_INTERNAL_API Cordons {
   // Drainer::check_idle and CurrentRules::update.
   [[nodiscard]] OrProblem<void> cordon(const Cause& cause);
   [[nodiscard]] OrProblem<void> uncordon(const Cause& cause);
+  // Ends a drain, whether it is running or has finished, but keeps a cordon. Errors: those of
+  // Drainer::check_idle.
+  [[nodiscard]] OrProblem<void> undrain(const Cause& cause);
   // Gives this node the weight and the cordon that the rules have for it. On the strand.
   void follow_rules();
 
  private:
   coro::Task<OrProblem<void>> set_cordoned(bool is_cordoned, const Cause& cause);
+  coro::Task<OrProblem<void>> end_drain(const Cause& cause);
 
   const Dependencies& deps_;
   OperationRunner& runner_;
   OwnState& state_;
-  const Drainer& drainer_;
+  Drainer& drainer_;
 };
 
 }  // namespace goakt::operations

@@ -390,6 +390,12 @@ void Drainer::cancel() {
   if (operation_) deps_.operations.cancel(*operation_);
 }
 
+coro::Task<> Drainer::end() {
+  if (is_shutting_down_ || !operation_) co_return;
+  cancel();
+  co_await runner_.join(operation_);
+}
+
 coro::Task<> Drainer::begin_shutdown() {
   is_shutting_down_ = true;
   cancel();

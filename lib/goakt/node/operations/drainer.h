@@ -65,6 +65,8 @@ class GOAKT_INTERNAL_API Drainer {
   cluster::Plan forecast_stop(cluster::LossReport earlier = {}) const;
   // Cancels the drain that is running, without waiting for it.
   void cancel();
+  // Ends the drain that is running, unless that of a shutdown.
+  coro::Task<> end();
   // Refuses further requests, and ends the drain that is running.
   coro::Task<> begin_shutdown();
   // Runs a forced drain, after begin_shutdown(). Returns true if it has succeeded before its

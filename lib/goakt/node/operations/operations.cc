@@ -162,7 +162,8 @@ OperationPtr Operations::make_operation(OperationRequest request) const {
     status.target = std::move(request.target);
     status.by = std::move(request.by);
     status.request_id = std::move(request.request_id);
-    status.created = now();
+    status.created = request.began.value_or(now());
+    status.started = request.began;
     if (request.deadline) status.deadline = status.created + *request.deadline;
   });
   return operation;
@@ -212,7 +213,7 @@ void Operations::forget_old() {
 void Operations::mark_running(Operation& operation) {
   operation.update([](Operation::State& state) {
     state.status.state = OperationState::running;
-    state.status.started = now();
+    if (!state.status.started) state.status.started = now();
   });
   if (listener_) listener_(operation.status());
 }

@@ -154,6 +154,8 @@ struct OperationRequest {
   std::optional<std::chrono::milliseconds> deadline = {};
   // Set only to take over the operation of a process that has failed.
   std::string id = {};
+  // Set only for work that has begun elsewhere.
+  std::optional<WallTime> began = {};
 };
 
 // The table of a node's long-running tasks (see Operation), through which operators follow and

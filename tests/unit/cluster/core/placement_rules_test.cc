@@ -141,7 +141,8 @@ TEST_CASE("the document of release 3.1 is unpacked, with its zone rules and its 
       .cordons = {{"n2", {"disk", "ada"}}}};
   CHECK((member.rules() == expected));
   CHECK((member.member.records->cached().get(records::kRolls, records::Roll::kKey)->value ==
-         records::Roll{"n3", "b", "run-1", 7, "h", 3}));
+         records::Roll{.state = records::RollState::stopped,
+ .nodes = {{"n3", "", records::NodeProgress::attempted, "b", true}}, .node = "n3", .run = "run-1", .command_hash = "h", .members = 3, .command_deadline = WallTime(std::chrono::milliseconds(7)), .turn = 1}));
   CHECK(!member.imports(document));
   CHECK(!member.imports(R"({"pins":[]})"));
 }

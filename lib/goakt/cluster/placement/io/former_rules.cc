@@ -137,12 +137,19 @@ static PlacementPolicy unpack_policy(const Policy& stored, const Stamp& stamp) {
 
 static records::Roll unpack_roll(const Cordon& cordon) {
   const Json fields = Json::parse(cordon.reason).value_or(Json());
-  return {fields.text("node"),
-          fields.text("birthdate"),
-          cordon.by,
-          static_cast<std::int64_t>(fields.count("commandDeadline").value_or(0)),
-          fields.text("commandHash"),
-          static_cast<std::uint32_t>(fields.count("members").value_or(0))};
+  const std::chrono::milliseconds deadline(fields.count("commandDeadline").value_or(0));
+  // It does not say which nodes have had the command, so the others get it when it continues.
+  return {.state = records::RollState::stopped,
+          .nodes = {{.name = fields.text("node"),
+                     .progress = records::NodeProgress::attempted,
+                     .birthdate = fields.text("birthdate"),
+                     .is_held = true}},
+          .node = fields.text("node"),
+          .run = cordon.by,
+          .command_hash = fields.text("commandHash"),
+          .members = static_cast<std::uint32_t>(fields.count("members").value_or(0)),
+          .command_deadline = WallTime(deadline),
+          .turn = 1};
 }
 
 static PlacementRules unpack_rules(const Document& document) {

@@ -11,6 +11,7 @@
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/stored/stored_actors.h"
 #include "goakt/cluster/timing.h"
+#include "goakt/cluster/records/roll.h"
 #include "goakt/node/datacenter_role.h"
 #include "goakt/node/lease_keeper.h"
 #include "goakt/node/operations/health.h"
@@ -23,6 +24,7 @@
 #include "goakt/remote/wire/member_requests.h"
 #include "goakt/server/admin/findings/inspection.h"
 #include "goakt/server/admin/forwarding/member_request.h"
+#include "goakt/server/admin/resources/recent_records.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/needs.h"
@@ -82,6 +84,17 @@ void inspect_members(MemberInspection& in) {
     in.add(
         FindingKind::cordoned, {},
         "all members are cordoned, so no actor can be moved, and only singletons can be spawned");
+}
+
+void inspect_roll(MemberInspection& in) {
+  auto record = in.node.records().cached().get(records::kRolls, records::Roll::kKey);
+  // A script may check the cluster as soon as its roll has ended.
+  if (record && record->value.is_unfinished())
+    record = recent_records(in.node).get(records::kRolls, records::Roll::kKey);
+  if (!record || !record->value.is_unfinished()) return;
+  const records::Roll& roll = record->value;
+  Finding& finding = in.add(FindingKind::roll, {}, "a roll is unfinished at " + roll.node);
+  if (!roll.failure.code.empty()) finding.with_error(roll.failure.detail);
 }
 
 // A member that has left in order is no fault, and is soon forgotten, so this counts those that
@@ -470,7 +483,7 @@ void inspect_stored_actors(Inspection& in) {
 void inspect_cluster(MemberInspection& in) {
   for (const auto check :
        {inspect_members, inspect_redundancy, inspect_node_names, inspect_ports, inspect_split_brain,
-        inspect_store, inspect_store_lease, inspect_discovery, inspect_datacenters})
+        inspect_store, inspect_store_lease, inspect_discovery, inspect_datacenters, inspect_roll})
     check(in);
   if (const operations::Registry* const registry = in.node.registry())
     for (const auto check : {inspect_relocation, inspect_placement_rules}) check(in, *registry);

@@ -44,6 +44,19 @@ Prepared change_cordon(const OwnNode& own, const Request& request, Fields& field
                        }};
 }
 
+Prepared end_drain(const OwnNode& own, const Request& request, Fields& fields,
+                   operations::Maintenance& maintenance) {
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  const operations::Cause cause{request.caller, {}, request.request_id};
+  return PlannedChange{"node.undrain", own.node.name(), "would end the drain of " + own.node.name(),
+                       [own, &cordons = maintenance.cordons(), cause]() -> HandlerResult {
+                         if (const auto done = cordons.undrain(cause); !done)
+                           return problem(done.error());
+                         return own_node_response(own);
+                       }};
+}
+
 Prepared prepare_drain(const char* action, operations::DrainRequest drain,
                        const std::vector<std::string>& targets, Fields& fields,
                        const operations::LocalNode& node, operations::Drainer& drainer) {
@@ -127,6 +140,8 @@ void add_drain_routes(Router& router, const OwnNode& own) {
   router.change("POST", "/v1/nodes/{node}/uncordon", Role::operate, with(change_cordon<false>))
       .about(Target::node());
   router.change("POST", "/v1/nodes/{node}/drain", Role::operate, with(drain_node))
+      .about(Target::node());
+  router.change("DELETE", "/v1/nodes/{node}/drain", Role::operate, with(end_drain))
       .about(Target::node());
   router.change("POST", "/v1/nodes/{node}/leave", Role::admin, with(leave_cluster))
       .about(Target::node());

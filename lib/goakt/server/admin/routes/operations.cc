@@ -2,6 +2,7 @@
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/operations/operation_history.h"
+#include "goakt/node/roll/as_operation.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/cursor.h"
 #include "goakt/server/admin/resources/operation_json.h"
@@ -79,7 +80,8 @@ Json operation_json(const OperationStatus& status, Role role) {
   if (status.started) json.set("startedAt", time_text(*status.started));
   if (status.finished) json.set("finishedAt", time_text(*status.finished));
   if (status.deadline) json.set("deadline", time_text(*status.deadline));
-  json.set("cancellable", !is_finished(status.state) && !is_drain_of_shutdown(status));
+  json.set("cancellable", !is_finished(status.state) && !is_drain_of_shutdown(status) &&
+ status.type != roll::kOperationType);
   json.set("progress", progress_json(status));
   Json failures = Json::array();
   for (const auto& failure : status.failures) failures.push_back(failure_json(failure, role));
@@ -131,6 +133,8 @@ std::vector<OperationStatus> known_operations(const Request& request,
   for (const cluster::Member& peer : view.peers())
     peers.insert(operations::Operations::member_tag(peer.address().text()));
   const bool adds_absent = !request.is_forwarded && !request.has_query("node");
+  if (auto rolling = roll::unfinished_operation(stored); rolling && adds_absent)
+    known.push_back(*std::move(rolling));
   const auto is_wanted = [&](const std::string& id, const std::string& owner) {
     return !ids.contains(id) &&
            (owner == operations.owner_tag() || (adds_absent && !peers.contains(owner)));
@@ -212,7 +216,11 @@ tl::expected<OperationPtr, ProblemDetails> find_operation(const Request& request
                                                           operations::Operations& operations) {
   const std::string id(request.param("id"));
   if (OperationPtr own = operations.find(id)) return own;
-  auto past = operations::find_past_operation(recent_records(node), id);
+  const records::Snapshot stored = recent_records(node);
+  if (const auto rolling = roll::unfinished_operation(stored); rolling && rolling->id == id)
+    return problem(Problem::wrong_state, "the roll is unfinished, and only its client drives it",
+                   "to abandon it: goaktctl cluster roll --cancel");
+  auto past = operations::find_past_operation(stored, id);
   if ((!past || past->state == operations::OperationState::unknown) && node.registry() != nullptr &&
       id.starts_with("op-")) {
     const auto recovered = node.registry()->maintenance.recover_moves(id);
@@ -222,6 +230,17 @@ tl::expected<OperationPtr, ProblemDetails> find_operation(const Request& request
   if (past) return operations::Operation::restore(*std::move(past));
   return problem(Problem::operation_not_found, "no operation \"" + id + "\" is known",
                  "the history has the last 1,000 operations, for a week at most");
+}
+
+HandlerResult get_operation(const Request& request, const operations::LocalNode& node,
+                            operations::Operations& operations) {
+  if (request.param("id").starts_with(roll::kIdPrefix))
+    if (const auto rolling = roll::unfinished_operation(recent_records(node));
+        rolling && rolling->id == request.param("id"))
+      return json_response(operation_json(*rolling, request.role));
+  const auto operation = find_operation(request, node, operations);
+  if (!operation) return problem(operation.error());
+  return json_response(operation_json((*operation)->status(), request.role));
 }
 
 }  // namespace
@@ -240,9 +259,9 @@ void add_operation_routes(Router& router, const operations::LocalNode& node,
   });
   router
       .add("GET", "/v1/operations/{id}", Role::viewer,
-           on([](const Request& request, const OperationPtr& operation) -> HandlerResult {
-             return json_response(operation_json(operation->status(), request.role));
-           }))
+           [&node, &operations](const Request& request) {
+             return get_operation(request, node, operations);
+           })
       .about(Target::operation());
   router
       .change("POST", "/v1/operations/{id}/cancel", Role::operate,

@@ -127,7 +127,8 @@ void add_cluster_routes(Router& router, const operations::LocalNode& node,
 void add_check_routes(Router& router, const operations::LocalNode& node, node::Remoting* remoting,
                       std::shared_ptr<FindingMonitor> monitor);
 void add_drain_routes(Router& router, const OwnNode& own);
-void add_roll_routes(Router& router, const operations::LocalNode& node);
+void add_roll_routes(Router& router, const operations::LocalNode& node,
+                     operations::Operations& operations);
 void add_move_routes(Router& router, const operations::LocalNode& node);
 void add_explanation_routes(Router& router, const operations::LocalNode& node);
 void add_placement_document_routes(Router& router, const operations::LocalNode& node,

@@ -1,0 +1,602 @@
+#include "goakt/node/roll/machine.h"
+
+#include "goakt/base/assert.h"
+#include "goakt/base/formats/percent_encoding.h"
+#include "goakt/node/roll/judgement.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <string_view>
+#include <utility>
+
+namespace goakt::roll {
+
+namespace {
+
+// A drained node returns to service if another member is in the way for this long.
+constexpr std::chrono::seconds kPatienceWhileDrained{2};
+// A watch lasts this much longer if it has no clear result. By then, a handler counts as hanging.
+constexpr Duration kLongerWatch = KindOutcomes::kHangingAfter + std::chrono::seconds(2);
+// The name in Input::ignored that switches the judgement off.
+constexpr std::string_view kComparison = "comparison";
+
+// What keeps a roll from its next state. The detail is empty if nothing does.
+struct Obstacle {
+  std::string detail = {};
+  std::string hint = {};
+
+  explicit operator bool() const { return !detail.empty(); }
+};
+
+bool is_serving(const SeenMember& member) {
+  return member.state == "active" || member.state == "cordoned";
+}
+
+bool may_be_updated(const RolledNode& node) {
+  return node.progress != NodeProgress::pending && node.progress != NodeProgress::undone;
+}
+
+bool has_new_process(const RolledNode& node) {
+  return node.progress == NodeProgress::restarted || node.progress == NodeProgress::done;
+}
+
+// Returns null if no member of that name is present.
+const SeenMember* find_present(const Observation& seen, const std::string& name) {
+  const auto found = std::ranges::find_if(seen.members, [&](const SeenMember& member) {
+    return member.name == name && member.state != "failed";
+  });
+  return found == seen.members.end() ? nullptr : &*found;
+}
+
+// A drain ends with its process, so a later one of the same node is not the roll's.
+bool is_held(const RolledNode& node, const Observation& seen) {
+  const SeenMember* const member = find_present(seen, node.name);
+  return node.is_held && member != nullptr && member->birthdate == node.birthdate;
+}
+
+std::vector<std::string> held_nodes(const Roll& roll, const Observation& seen) {
+  std::vector<std::string> names;
+  for (const RolledNode& node : roll.nodes)
+    if (is_held(node, seen)) names.push_back(node.name);
+  return names;
+}
+
+// One call of advance().
+class Transition {
+ public:
+  Transition(Roll roll, const Observation& seen, const Input& input)
+      : step_{.roll = std::move(roll)}, seen_(seen), in_(input) {}
+
+  Step make() && {
+    if (roll_.run == in_.run)
+      proceed();
+    else if (!in_.is_first || has_other_run_continued())
+      step_.refusal = {"roll-conflict", roll_.is_unfinished()
+                                            ? "another roll is in progress, and is at " + roll_.node
+                                            : "the roll has been finished or cancelled elsewhere"};
+    else if (roll_.is_unfinished())
+      take_over();
+    else
+      begin();
+    if (roll_.state == RollState::taking_back) step_.targets = old_members();
+    return std::move(step_);
+  }
+
+ private:
+  // -- What is known
+
+  RolledNode& node() {
+    const auto found = std::ranges::find(roll_.nodes, roll_.node, &RolledNode::name);
+    GOAKT_ASSERT(found != roll_.nodes.end());
+    return *found;
+  }
+
+  const SeenMember* member() const { return find_present(seen_, roll_.node); }
+
+  bool has_report() const { return in_.reported_turn == roll_.turn; }
+
+  // A run that waits for the command of another reports the turn of that command.
+  bool has_other_run_continued() const {
+    return in_.reported_turn != 0 && !(has_report() && roll_.is_unfinished());
+  }
+
+  bool has_failed() const { return !in_.report.code.empty(); }
+
+  bool ignores(std::string_view check) const { return std::ranges::count(in_.ignored, check) != 0; }
+
+  std::size_t count_present() const {
+    return seen_.members.size() - static_cast<std::size_t>(std::ranges::count(
+                                      seen_.members, "failed", &SeenMember::state));
+  }
+
+  // The active members that run the old version.
+  std::vector<std::string> old_members() const {
+    std::vector<std::string> names;
+    for (const RolledNode& one : roll_.nodes)
+      if (const SeenMember* const found = find_present(seen_, one.name);
+          !may_be_updated(one) && found != nullptr && found->state == "active")
+        names.push_back(one.name);
+    return names;
+  }
+
+  // Of the nodes that have the new version or, if that is false, the old one.
+  Totals totals(bool of_new, const std::string& except = {}) const {
+    Totals sum;
+    for (const RolledNode& one : roll_.nodes)
+      if (const SeenMember* const found = find_present(seen_, one.name);
+          found != nullptr && has_new_process(one) == of_new && one.name != except)
+        add_outcomes(sum, found->outcomes);
+    return sum;
+  }
+
+  // `exempt` may be out of service.
+  Obstacle find_obstacle(const std::string& exempt) const {
+    for (const RolledNode& one : roll_.nodes)
+      if (one.name != exempt && find_present(seen_, one.name) == nullptr)
+        return {one.name + " is down",
+                "start " + one.name + ", or use --members " + std::to_string(count_present()) +
+                    " if it was removed on purpose"};
+    for (const SeenMember& one : seen_.members) {
+      if (one.name == exempt || one.state == "failed") continue;
+      const std::string word = hint_word("node", one.name);
+      if (!is_serving(one))
+        return {one.name + " is " + one.state,
+                one.state.ends_with("drained")
+                    ? "return it to service with: goaktctl uncordon " + word
+                    : "see goaktctl members " + word};
+      if (one.runs_goaktd && !one.is_ready)
+        return {one.name + " is not ready", "see goaktctl members " + word};
+    }
+    if (count_present() < roll_.members)
+      return {"only " + std::to_string(count_present()) + " of " + std::to_string(roll_.members) +
+              " members are present; if that is intended, use --members " +
+              std::to_string(count_present())};
+    // The drain decides whether enough members are active, and causes "cordoned" if it is forced.
+    for (const CriticalFinding& finding : seen_.findings)
+      if (finding.check != "cordoned" && !ignores(finding.check))
+        return {"the check reports " + finding.check + ": " + finding.detail};
+    return {};
+  }
+
+  // A member that is only missing may be unknown to a node that has just started.
+  std::string find_crash() const {
+    for (const RolledNode& one : roll_.nodes)
+      for (const SeenMember& found : seen_.members)
+        if (has_new_process(one) && found.name == one.name &&
+            (found.birthdate > one.birthdate ||
+             (found.birthdate == one.birthdate && found.state == "failed")))
+          return one.name + " has crashed or was restarted after its update";
+    return {};
+  }
+
+  // -- Changes
+
+  void enter(RollState state) {
+    roll_.state = state;
+    roll_.since = seen_.now;
+    ++roll_.turn;
+  }
+
+  void stop(RollFailure failure) {
+    roll_.failure = std::move(failure);
+    // Until the next run, an operator may drain what is in service.
+    for (RolledNode& one : roll_.nodes)
+      one.is_held = is_held(one, seen_) && !is_serving(*find_present(seen_, one.name));
+    enter(RollState::stopped);
+  }
+
+  // Without a way back, it only stops the roll.
+  void fail_update(RollFailure failure) {
+    if (in_.undoes) return reject(std::move(failure.detail));
+    stop(std::move(failure));
+  }
+
+  void reject(std::string reason) {
+    roll_.rejection = std::move(reason);
+    enter(RollState::rejecting);
+  }
+
+  void wait(const std::string& goal, const Obstacle& obstacle) {
+    step_.waits_for = goal + ": " + obstacle.detail;
+    const Duration granted = roll_.state == RollState::settling ? in_.stable : Duration();
+    if (in_.wait_timeout == Duration() || seen_.now - roll_.since - granted < in_.wait_timeout)
+      return;
+    RollFailure failure{"wait-timeout", "gave up waiting for " + std::exchange(step_.waits_for, {}),
+                        obstacle.hint};
+    if (roll_.state == RollState::restarting || roll_.state == RollState::settling)
+      return fail_update(std::move(failure));
+    stop(std::move(failure));
+  }
+
+  void hold(RollState state) {
+    node().is_held = true;
+    node().birthdate = member()->birthdate;
+    enter(state);
+  }
+
+  void release() {
+    if (is_held(node(), seen_)) step_.releases.push_back(roll_.node);
+  }
+
+  // The deadline also outlasts a failure, because ssh can fail while its remote command continues.
+  void run_command(RollState state) {
+    if (const SeenMember* const found = member()) {
+      node().is_held = is_held(node(), seen_);
+      node().birthdate = found->birthdate;
+      node().host = found->host;
+    }
+    roll_.command_deadline = seen_.now + in_.exec_timeout;
+    enter(state);
+  }
+
+  // -- The first step of a run
+
+  // A member that has joined meanwhile has not had the command either.
+  void add_members() {
+    for (const SeenMember& one : seen_.members)
+      if (one.runs_goaktd && one.state != "failed" &&
+          std::ranges::count(roll_.nodes, one.name, &RolledNode::name) == 0)
+        roll_.nodes.push_back({.name = one.name, .host = one.host});
+  }
+
+  void begin() {
+    Roll before = std::exchange(roll_, {.run = in_.run,
+                                        .command_hash = in_.command_hash,
+                                        .members = static_cast<std::uint32_t>(count_present()),
+                                        .id = in_.id,
+                                        .by = in_.by,
+                                        .started = seen_.now});
+    add_members();
+    if (roll_.nodes.empty())
+      step_.refusal = {"unsupported", "no member runs goaktd"};
+    else if (const Obstacle obstacle = find_obstacle(unready_first_node()))
+      step_.refusal = {"unhealthy", obstacle.detail, obstacle.hint};
+    if (!step_.refusal.code.empty()) {
+      roll_ = std::move(before);
+      return;
+    }
+    roll_.members = std::max(roll_.members, in_.members);
+    roll_.node = roll_.nodes.front().name;
+    enter(RollState::checking);
+  }
+
+  // The node whose turn it is need not be ready, because its restart may be the remedy.
+  std::string unready_first_node() const {
+    const std::string& name = roll_.node.empty() ? roll_.nodes.front().name : roll_.node;
+    const SeenMember* const found = find_present(seen_, name);
+    return found != nullptr && is_serving(*found) ? name : std::string();
+  }
+
+  void take_over() {
+    const bool is_rejected = !roll_.rejection.empty();
+    if (is_rejected && !in_.undoes) {
+      step_.refusal = {"roll-rejected", "the unfinished roll has failed: " + roll_.rejection,
+                       "roll it back with --undo-exec, or run goaktctl cluster roll --cancel"};
+      return;
+    }
+    // The nodes that are done would pass for restarted by this command.
+    if (!is_rejected && roll_.command_hash != in_.command_hash && !in_.amends) {
+      step_.refusal = {"command-changed",
+                       "the unfinished roll at " + roll_.node + " has another command",
+                       "to use this one for the remaining nodes only, add --amend; to start over "
+                       "with all nodes, first run: goaktctl cluster roll --cancel"};
+      return;
+    }
+    const bool awaits_process = !is_rejected && node().progress == NodeProgress::commanded;
+    if (seen_.now < roll_.command_deadline && !in_.takes_over && !awaits_process) {
+      step_.waits_for = "the timeout of an earlier command, which may still restart " + roll_.node +
+                        "; if it has ended, also on the node's machine, use --take-over";
+      return;
+    }
+    roll_.run = in_.run;
+    roll_.command_hash = in_.command_hash;
+    if (!awaits_process) roll_.command_deadline = {};
+    roll_.failure = {};
+    if (roll_.id.empty()) roll_.id = in_.id;
+    add_members();
+    if (in_.members != 0) forget_removed_members();
+    if (is_rejected) {
+      roll_.rest.clear();
+      for (RolledNode& one : roll_.nodes) one.is_taken_back = false;
+      return enter(RollState::rejecting);
+    }
+    if (has_new_process(node())) return enter(RollState::settling);
+    enter(node().progress == NodeProgress::commanded ? RollState::restarting : RollState::checking);
+  }
+
+  void forget_removed_members() {
+    roll_.members = in_.members;
+    const auto is_gone = [this](const RolledNode& one) {
+      return find_present(seen_, one.name) == nullptr;
+    };
+    if (count_present() < in_.members || std::ranges::all_of(roll_.nodes, is_gone)) return;
+    std::erase_if(roll_.nodes, is_gone);
+    if (member() != nullptr) return;
+    const auto next = std::ranges::find(roll_.nodes, NodeProgress::pending, &RolledNode::progress);
+    roll_.node = next != roll_.nodes.end() ? next->name : roll_.nodes.back().name;
+  }
+
+  // -- The states
+
+  void proceed() {
+    const RollState state = roll_.state;
+    // The client may have drained the node after the cancellation.
+    if (state == RollState::cancelled) step_.releases = held_nodes(roll_, seen_);
+    const bool is_between_commands = state == RollState::checking || state == RollState::drained ||
+                                     state == RollState::settling || state == RollState::watching;
+    if (std::string crash = find_crash(); is_between_commands && !crash.empty())
+      return reject(std::move(crash));
+    switch (state) {
+      case RollState::checking:
+        return check();
+      case RollState::draining:
+        return has_report() ? end_drain() : void();
+      case RollState::drained:
+        return check_again();
+      case RollState::running:
+        return has_report() ? end_command() : void();
+      case RollState::restarting:
+        return await_new_process();
+      case RollState::settling:
+      case RollState::watching:
+        return watch();
+      case RollState::verifying:
+        return has_report() ? end_verification() : void();
+      case RollState::rejecting:
+        return choose_way_back();
+      case RollState::taking_back:
+        return has_report() ? end_taking_back() : void();
+      case RollState::undoing:
+        return has_report() ? end_undo() : void();
+      case RollState::returning:
+        return await_old_version();
+      default:
+        return;
+    }
+  }
+
+  void check() {
+    const bool is_ours = is_held(node(), seen_);
+    // Its command may be what starts it again.
+    const bool is_left_down = member() == nullptr && node().progress == NodeProgress::attempted;
+    if (const Obstacle obstacle =
+            find_obstacle(is_ours || is_left_down ? roll_.node : unready_first_node())) {
+      if (is_ours && is_serving(*member())) node().is_held = false;
+      release();
+      return wait("a healthy cluster", obstacle);
+    }
+    if (is_left_down) return run_command(RollState::running);
+    hold(RollState::draining);
+  }
+
+  void end_drain() {
+    if (!has_failed()) return enter(RollState::drained);
+    release();
+    // The failure of a member explains that of the drain, and is what the operator must know.
+    if (!is_held(node(), seen_) || find_obstacle(roll_.node) || !find_crash().empty())
+      return enter(RollState::checking);
+    node().is_held = false;
+    stop(in_.report);
+  }
+
+  void check_again() {
+    if (!is_held(node(), seen_)) return enter(RollState::checking);
+    if (is_serving(*member()) && !in_.is_forced) {
+      node().is_held = false;
+      return stop({"not-drained", roll_.node + " is no longer drained"});
+    }
+    Obstacle obstacle = find_obstacle(roll_.node);
+    if (!obstacle && !in_.is_forced && member()->state != "drained")
+      obstacle.detail = roll_.node + " is " + member()->state;
+    if (!obstacle) {
+      node().progress = NodeProgress::attempted;
+      return run_command(RollState::running);
+    }
+    step_.waits_for = "a healthy cluster: " + obstacle.detail;
+    if (seen_.now - roll_.since < kPatienceWhileDrained) return;
+    release();
+    enter(RollState::checking);
+  }
+
+  void end_command() {
+    if (has_failed()) return fail_update(in_.report);
+    node().progress = NodeProgress::commanded;
+    enter(RollState::restarting);
+  }
+
+  bool is_replaced() { return member() != nullptr && member()->birthdate > node().birthdate; }
+
+  void accept_process(NodeProgress progress) {
+    node().progress = progress;
+    node().birthdate = member()->birthdate;
+    node().is_held = false;
+    roll_.command_deadline = {};
+  }
+
+  // A command may return before the restart, which must then begin by its deadline.
+  bool has_restarted_nothing() const {
+    return member() != nullptr && member()->responds && member()->state != "leaving" &&
+           seen_.now >= roll_.command_deadline;
+  }
+
+  Obstacle missing_process() const {
+    if (member() == nullptr) return {"it is not a member", "start " + roll_.node};
+    return {"the old process is still a member"};
+  }
+
+  void await_new_process() {
+    if (is_replaced()) {
+      accept_process(NodeProgress::restarted);
+      // All that the new process has done counts.
+      mark(roll_.kinds, totals(false), totals(true, roll_.node));
+      return enter(RollState::settling);
+    }
+    if (!has_restarted_nothing()) return wait("a new process of " + roll_.node, missing_process());
+    node().progress = NodeProgress::attempted;
+    fail_update({"not-restarted", "the command has succeeded, but has not restarted " + roll_.node});
+  }
+
+  void watch() {
+    const Totals of_old = totals(false), of_new = totals(true);
+    const Verdict verdict = ignores(kComparison) ? Verdict() : judge(roll_.kinds, of_old, of_new);
+    if (!verdict.worse.empty()) return reject(verdict.worse);
+    Obstacle obstacle = find_obstacle({});
+    if (!obstacle && seen_.are_partitions_moving)
+      obstacle.detail = "partitions of the registry are moving";
+    const bool is_watching = roll_.state == RollState::watching;
+    // A hanging version may also keep the cluster from settling.
+    const Duration watched = seen_.now - (is_watching ? roll_.watched_since : roll_.since);
+    const bool is_overdue = watched - kLongerWatch >= in_.stable;
+    if (is_overdue && !verdict.suspicion.empty()) return reject(verdict.suspicion);
+    if (obstacle) {
+      // The time of the state is kept, so that a cluster that never settles ends the wait.
+      roll_.state = RollState::settling;
+      return wait("the cluster to settle", obstacle);
+    }
+    if (!is_watching) return begin_watch();
+    const auto has_actors = [](const auto& entry) { return entry.second.actors != 0; };
+    const bool is_empty =
+        std::ranges::none_of(of_old, has_actors) && std::ranges::none_of(of_new, has_actors);
+    if (watched < (is_empty ? in_.stable / 10 : in_.stable) ||
+        (!is_overdue && (verdict.awaits_messages || !verdict.suspicion.empty()))) {
+      step_.waits_for = "the cluster to stay settled";
+      return;
+    }
+    note_passed(roll_.kinds, of_new);
+    if (node().progress == NodeProgress::done) return go_to_next_node();
+    if (in_.verifies) return enter(RollState::verifying);
+    complete_node();
+  }
+
+  void begin_watch() {
+    roll_.state = RollState::watching;
+    roll_.watched_since = seen_.now;
+    // Later nodes need no share, because drains move work to the updated ones.
+    if (roll_.has_shared || member()->state != "active" || ignores(kComparison)) return;
+    roll_.has_shared = true;
+    step_.share = roll_.node;
+  }
+
+  void end_verification() {
+    if (has_failed()) return reject(in_.report.detail);
+    if (std::string crash = find_crash(); !crash.empty()) return reject(std::move(crash));
+    complete_node();
+  }
+
+  void complete_node() {
+    node().progress = NodeProgress::done;
+    const auto done = std::ranges::count(roll_.nodes, NodeProgress::done, &RolledNode::progress);
+    if (std::cmp_equal(done, in_.canaries) && std::cmp_less(done, roll_.nodes.size()))
+      return enter(RollState::paused);
+    go_to_next_node();
+  }
+
+  void go_to_next_node() {
+    add_members();
+    const auto next = std::ranges::find(roll_.nodes, NodeProgress::pending, &RolledNode::progress);
+    if (next == roll_.nodes.end()) return enter(RollState::finished);
+    roll_.node = next->name;
+    enter(RollState::checking);
+  }
+
+  // -- The way back
+
+  bool has_work_to_take_back(const RolledNode& one) const {
+    const SeenMember* const found = find_present(seen_, one.name);
+    return may_be_updated(one) && !one.is_taken_back && found != nullptr && found->responds &&
+           is_serving(*found);
+  }
+
+  void take_back(RolledNode& one) {
+    roll_.node = one.name;
+    one.is_taken_back = true;
+    hold(RollState::taking_back);
+  }
+
+  // No finding stops this, because the new version is the likely cause.
+  void choose_way_back() {
+    const auto loaded = std::ranges::find_if(
+        roll_.nodes, [this](const RolledNode& one) { return has_work_to_take_back(one); });
+    const auto is_out = [this](const RolledNode& one) {
+      const SeenMember* const found = find_present(seen_, one.name);
+      return found == nullptr || !is_serving(*found);
+    };
+    // At least half of the nodes stay in service.
+    const auto out = static_cast<std::size_t>(std::ranges::count_if(roll_.nodes, is_out));
+    if (loaded != roll_.nodes.end() && !old_members().empty() && out < roll_.nodes.size() / 2)
+      return take_back(*loaded);
+    if (!in_.undoes || !roll_.rest.empty()) return stop_rejected();
+
+    auto next = std::ranges::find_if(
+        roll_.nodes, [&](const RolledNode& one) { return may_be_updated(one) && is_out(one); });
+    if (next == roll_.nodes.end()) next = std::ranges::find_if(roll_.nodes, may_be_updated);
+    if (next == roll_.nodes.end()) return enter(RollState::undone);
+    if (has_work_to_take_back(*next)) return take_back(*next);
+    roll_.node = next->name;
+    run_command(RollState::undoing);
+  }
+
+  void stop_rejected() {
+    std::string detail = roll_.rejection;
+    for (const std::string& line : roll_.rest) detail += "; not taken back: " + line;
+    for (const RolledNode& one : roll_.nodes)
+      if (has_work_to_take_back(one))
+        detail += "; " + one.name + " keeps its work, because too few old members remain";
+    stop({"rejected", std::move(detail),
+          roll_.rest.empty()
+              ? "run the roll again with --undo-exec, or cancel it and roll out a correction"
+              : "a rollback could lose that, so cancel the roll and roll out a correction"});
+  }
+
+  void end_taking_back() {
+    // A process that has ended has nothing left to lose.
+    if (has_failed() && is_held(node(), seen_) && member()->responds) {
+      roll_.rest.push_back(in_.report.detail);
+      release();
+    }
+    enter(RollState::rejecting);
+  }
+
+  void end_undo() {
+    if (!has_failed()) return enter(RollState::returning);
+    stop({"undo-failed", roll_.rejection + "; the rollback has failed too: " + in_.report.detail});
+  }
+
+  void await_old_version() {
+    const std::string goal = "the rollback of " + roll_.node;
+    if (is_replaced() && !member()->is_ready) return wait(goal, {"it is not ready"});
+    if (is_replaced()) {
+      accept_process(NodeProgress::undone);
+      return enter(RollState::rejecting);
+    }
+    if (!has_restarted_nothing()) return wait(goal, missing_process());
+    stop({"undo-failed", roll_.rejection + "; the rollback has not restarted " + roll_.node});
+  }
+
+  Step step_;
+  Roll& roll_ = step_.roll;
+  const Observation& seen_;
+  const Input& in_;
+};
+
+}  // namespace
+
+bool needs_findings(RollState state) {
+  return state != RollState::running && state != RollState::restarting &&
+         (state <= RollState::watching || state >= RollState::finished);
+}
+
+Step advance(Roll roll, const Observation& seen, const Input& input) {
+  GOAKT_ASSERT(!input.run.empty());
+  return Transition(std::move(roll), seen, input).make();
+}
+
+Step cancel(Roll roll, const Observation& seen) {
+  Step step{.roll = std::move(roll)};
+  if (!step.roll.is_unfinished()) return step;
+  step.releases = held_nodes(step.roll, seen);
+  step.roll.state = RollState::cancelled;
+  return step;
+}
+
+}  // namespace goakt::roll

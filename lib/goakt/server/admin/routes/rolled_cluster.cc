@@ -1,0 +1,170 @@
+#include "goakt/server/admin/routes/rolled_cluster.h"
+
+#include "goakt/base/async/completion.h"
+#include "goakt/base/async/poll_loop.h"
+#include "goakt/cluster/dmap/io/map_service.h"
+#include "goakt/cluster/placement/choose_node.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/node/roll/judgement.h"
+#include "goakt/remote/peer_client.h"
+#include "goakt/remote/wire/member_requests.h"
+#include "goakt/server/admin/forwarding/member_request.h"
+#include "goakt/server/admin/resources/members.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+namespace goakt::admin {
+
+namespace {
+
+constexpr std::chrono::seconds kOutcomesTimeout{2};
+// The watch of the new version begins after this time, even if its share is still moving.
+constexpr std::chrono::seconds kShareTimeout{3};
+constexpr std::chrono::milliseconds kSharePollInterval{10};
+
+Request request_of_roll(Request request, const char* method, std::string path) {
+  request.method = method;
+  request.path = std::move(path);
+  request.query.clear();
+  request.headers.clear();
+  request.body.clear();
+  request.dry_run = false;
+  return request;
+}
+
+OrProblem<Json> call_own_route(const Router& here, Request request) {
+  const Response response = here.dispatch(request);
+  Json document = Json::parse(response.body).value_or(Json());
+  if (response.status >= 300) return problem(Problem::cluster_unavailable, document.text("detail"));
+  return document;
+}
+
+// Unlike a cordon, the state that an unfinished drain leaves would end with the restart.
+bool is_partly_drained(const Json& item, const operations::LocalNode& node) {
+  const auto member = find_member(node, item.text("id"));
+  if (!member || item.text("state") != "cordoned") return false;
+  const auto rules = node.registry()->maintenance.rules().cached();
+  return std::ranges::none_of(
+      rules->cordons, [&](const auto& cordon) { return cluster::is_named(*member, cordon.first); });
+}
+
+void add_outcomes_of_members(std::vector<roll::SeenMember>& members,
+                             const operations::LocalNode& node) {
+  std::vector<std::pair<roll::SeenMember*, std::shared_ptr<Completion<Outcomes>>>> asked;
+  for (roll::SeenMember& seen : members)
+    if (const auto member = find_member(node, seen.name); member && seen.responds)
+      asked.emplace_back(&seen, Completion<Outcomes>::of([&](auto done) {
+        node.client()
+            ->call(member->address(), wire::GetOutcomes(), kOutcomesTimeout)
+            .then(std::move(done));
+      }));
+  for (const auto& [seen, response] : asked) seen->outcomes = response->wait().value_or(Outcomes());
+}
+
+// The share of a kind comes from the member that has the most.
+struct ShareSource {
+  std::string member;
+  std::uint64_t its_actors = 0;
+  std::uint64_t all_actors = 0;
+};
+
+std::map<std::string, ShareSource> sources_of_shares(const std::string& target,
+                                                     const roll::Observation& seen) {
+  std::map<std::string, ShareSource> sources;
+  for (const roll::SeenMember& member : seen.members) {
+    for (const KindOutcomes& kind : member.outcomes) {
+      if (kind.actors == 0 || (kind.type != KindType::actor && kind.type != KindType::grain))
+        continue;
+      ShareSource& source = sources[kind.kind];
+      source.all_actors += kind.actors;
+      if (kind.actors > source.its_actors) source = {member.name, kind.actors, source.all_actors};
+    }
+  }
+  for (const roll::SeenMember& member : seen.members)
+    for (const KindOutcomes& kind : member.outcomes)
+      if (member.name == target && kind.actors != 0) sources.erase(kind.kind);
+  return sources;
+}
+
+}  // namespace
+
+OrProblem<roll::Observation> RolledCluster::observe(roll::RollState state) const {
+  Request list = request_of_roll(request, "GET", "/v1/nodes");
+  list.query["details"] = "true";
+  const auto nodes = call_own_route(here, std::move(list));
+  if (!nodes) return problem(nodes.error());
+  roll::Observation seen;
+  for (const Json& item : nodes->items("items"))
+    seen.members.push_back(
+        {.name = item.text("name"),
+         .host = item.text("host"),
+         .birthdate = item.text("birthdate"),
+         .state = is_partly_drained(item, node) ? "partly drained" : item.text("state"),
+         .runs_goaktd = item.text("impl") == "cpp",
+         .responds = item.find("version") != nullptr,
+         .is_ready = item.is_true("ready")});
+  // The youngest process is first and the leader last, so that leadership moves only once.
+  std::ranges::sort(seen.members, [](const roll::SeenMember& a, const roll::SeenMember& b) {
+    return std::tie(a.birthdate, a.name) > std::tie(b.birthdate, b.name);
+  });
+  if (roll::needs_findings(state)) {
+    const auto report = call_own_route(here, request_of_roll(request, "GET", "/v1/cluster/check"));
+    if (!report) return problem(report.error());
+    for (const Json& finding : report->items("findings"))
+      if (finding.text("severity") == "critical")
+        seen.findings.push_back({finding.text("check"), finding.text("detail")});
+  }
+  if (const dmap::MapService* const map = node.registry()->map)
+    seen.are_partitions_moving = std::ranges::any_of(
+        map->status().partitions, [](const auto& partition) { return partition.owners.size() > 1; });
+  if (state >= roll::RollState::restarting && state <= roll::RollState::watching)
+    add_outcomes_of_members(seen.members, node);
+  seen.now = SystemClock::instance().wall();
+  return seen;
+}
+
+std::string RolledCluster::release(const std::string& name) const {
+  const auto member = find_member(node, name);
+  if (!member) return {};
+  const Response response =
+      MemberResponses(request_of_roll(request, "DELETE", "/v1/nodes/self/drain"), {*member}, here,
+                      node)
+          .next();
+  return response.status < 300 ? "" : Json::parse(response.body).value_or(Json()).text("detail");
+}
+
+void RolledCluster::give_share(const std::string& name, const roll::Observation& seen) const {
+  const auto target = find_member(node, name);
+  if (!target) return;
+  const auto rules = node.registry()->maintenance.rules().cached();
+  std::vector<operations::OperationPtr> moves;
+  for (const auto& [kind, source] : sources_of_shares(name, seen)) {
+    // A move to a named member would override the rules.
+    cluster::PlacedActor any;
+    any.kind = kind;
+    if (!cluster::broken_preference(any, *target, *rules).reason.empty()) continue;
+    Request move = request_of_roll(request, "POST", "/v1/placement/move");
+    const Json body = {{"from", source.member},
+                       {"to", name},
+                       {"kind", kind},
+                       {"limit", roll::share_of(source.all_actors)},
+                       {"requireLossless", true}};
+    move.body = body.dump();
+    // After a refusal, the kind remains untested, which the result says.
+    if (const auto started = call_own_route(here, std::move(move)))
+      if (operations::OperationPtr operation = operations.find(started->text("id")))
+        moves.push_back(std::move(operation));
+  }
+  PollLoop poll(kSharePollInterval, kShareTimeout);
+  while (!std::ranges::all_of(moves, &operations::Operation::has_finished) && poll.pause()) {
+  }
+}
+
+}  // namespace goakt::admin
