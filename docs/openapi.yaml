@@ -98,7 +98,7 @@ paths:
     post: {tags: [node], operationId: reload, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Reloads the configuration; if it is invalid, nothing changes (422 invalid-config)", responses: {"200": {description: the changed keys, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/ReloadReport"}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/nodes/{node}/cordon: {parameters: [{$ref: "#/components/parameters/nodePath"}], post: {tags: [cluster], operationId: cordon, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Excludes the node from the placement of new actors, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/CordonRequest"}}}}, responses: {"200": {description: node, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Node"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/nodes/{node}/uncordon: {parameters: [{$ref: "#/components/parameters/nodePath"}], post: {tags: [cluster], operationId: uncordon, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Ends a cordon, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/CordonRequest"}}}}, responses: {"200": {description: node, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Node"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/nodes/{node}/drain: {parameters: [{$ref: "#/components/parameters/nodePath"}], post: {tags: [cluster], operationId: drain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Moves all actors to other nodes, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/DrainRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/nodes/{node}/drain: {parameters: [{$ref: "#/components/parameters/nodePath"}], delete: {tags: [cluster], operationId: endDrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Ends a running or finished drain, but keeps a cordon", responses: {"200": {description: the node, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Node"}}}}, default: {$ref: "#/components/responses/Problem"}}}, post: {tags: [cluster], operationId: drain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Moves all actors to other nodes, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/DrainRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/nodes/{node}/forget: {parameters: [{$ref: "#/components/parameters/nodePath"}], post: {tags: [cluster], operationId: forgetNode, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Removes a failed node from the list of members; 409 wrong-state for any other, responses: {"200": {description: "the node, with the state forgotten", content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Node"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/nodes/{node}/leave: {parameters: [{$ref: "#/components/parameters/nodePath"}], post: {tags: [cluster], operationId: leave, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Makes the node leave the cluster and stop, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/LeaveRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
 
@@ -431,8 +431,9 @@ paths:
   /v1/cluster/upgrade-order: {get: {tags: [cluster], operationId: upgradeOrder, x-role: viewer, summary: "The members in the order of a rolling update, the leader last", parameters: [{name: appVersion, in: query, schema: {type: string}, description: omit members that have this version}], responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/NodeList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/cluster/roll:
     get: {tags: [cluster], operationId: getRoll, x-role: operator, summary: The progress of a rolling restart, responses: {"200": {description: progress, content: {application/json: {schema: {$ref: "#/components/schemas/Roll"}}}}, default: {$ref: "#/components/responses/Problem"}}}
-    put: {tags: [cluster], operationId: setRoll, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}, {name: revision, in: query, required: true, schema: {type: integer, minimum: 0}, description: "as last read; otherwise the request fails with version-mismatch"}], summary: "Records the progress of a rolling restart; it restarts nothing", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/RollRequest"}}}}, responses: {"200": {description: progress, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Roll"}}}}, default: {$ref: "#/components/responses/Problem"}}}
-    delete: {tags: [cluster], operationId: endRoll, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}, {name: revision, in: query, required: true, schema: {type: integer, minimum: 0}, description: "as last read; otherwise the request fails with version-mismatch"}], summary: Records that no rolling restart is unfinished, responses: {"200": {description: progress, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Roll"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {tags: [cluster], operationId: cancelRoll, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Cancels the unfinished rolling restart, and ends its drains", responses: {"200": {description: progress, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Roll"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/cluster/roll/step:
+    post: {tags: [cluster], operationId: stepRoll, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Begins, takes over or advances a rolling restart; the client repeats it, and runs the command of each state", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/RollRequest"}}}}, responses: {"200": {description: progress, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Roll"}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/cluster/down-unreachable:
     post: {tags: [cluster], operationId: downUnreachable, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Marks the unreachable members as down, so that this side of a split continues; they must not be running", responses: {"200": {description: the ids of those members, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {type: object, required: [downed], properties: {downed: {type: array, items: {type: string}}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/quarantine: {get: {tags: [cluster], operationId: listQuarantinedActors, x-role: viewer, summary: "The actors, grains and types of messages that are quarantined or held off after crashes", responses: {"200": {description: actors by name, content: {application/json: {schema: {$ref: "#/components/schemas/QuarantinedActorList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
@@ -1577,27 +1578,62 @@ components:
     FailureList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/OperationFailure"}}, next: {type: string}}}
     Roll:
       type: object
-      description: "Without an unfinished roll, it has only kind and revision. RollRequest describes the other members."
+      description: "The latest roll. Before the first one, it has only kind and revision."
       required: [kind, revision]
-      properties: {kind: {const: Roll}, revision: {type: integer, minimum: 0}, node: {type: string}, birthdate: {type: string}, run: {type: string}, commandDeadlineMs: {type: integer}, commandHash: {type: string}, members: {type: integer}}
+      properties:
+        kind: {const: Roll}
+        revision: {type: integer, minimum: 0}
+        id: {type: string, description: of its operation}
+        state: {type: string, x-extensible-enum: [checking, draining, drained, running, restarting, settling, watching, verifying, rejecting, taking-back, undoing, returning, paused, stopped, finished, undone, cancelled], description: "In draining and taking-back, the client drains the node; in running, verifying and undoing, it runs its command for the node. It does so once for each turn."}
+        node: {type: string, description: the one that the state is about; only while the roll is unfinished}
+        run: {type: string, description: the client that may take the next step}
+        turn: {type: integer, minimum: 0}
+        commandMayRun: {type: boolean, description: a command may still restart the node}
+        rejection: {type: string, description: why the new version was rejected}
+        failure: {$ref: "#/components/schemas/RollFailure"}
+        refusal: {$ref: "#/components/schemas/RollFailure"}
+        waitsFor: {type: string, description: "if it is absent, the next step can follow at once"}
+        targets: {type: array, items: {type: string}, description: of the drain in the state taking-back}
+        notes: {type: array, items: {type: string}}
+        result:
+          type: object
+          properties:
+            nodes: {type: array, items: {type: object, properties: {name: {type: string}, host: {type: string}, roll: {type: string, x-extensible-enum: [pending, unfinished, restarted, undone]}}}}
+            tested: {type: array, items: {type: string}, description: the kinds that the new version has run}
+            untested: {type: array, items: {type: string}}
+    RollFailure: {type: object, description: "As failure, why the roll has stopped; as refusal, why this run cannot take a step.", properties: {code: {type: string}, detail: {type: string}, hint: {type: string}}}
     RollRequest:
       type: object
-      required: [node, birthdate, run]
+      description: The members without a description are the flags of goaktctl cluster roll.
+      required: [run]
       additionalProperties: false
       properties:
-        node: {type: string, description: the only node that the roll may have taken out of service}
-        birthdate: {type: string, description: of the process that is to be replaced}
-        run: {type: string, description: identifies the client that may take the next step}
-        commandDeadlineMs: {type: integer, minimum: 0, description: "until this Unix time, a command may restart the node"}
-        commandHash: {type: string, description: identifies that command}
-        members: {type: integer, minimum: 0, description: the number of members that the cluster must keep}
+        run: {type: string, description: identifies this run of the client}
+        first: {type: boolean, description: true until a response has this run}
+        revision: {type: integer, minimum: 0, description: of the last response}
+        reportedTurn: {type: integer, minimum: 0, description: the turn whose command has ended}
+        failureCode: {type: string, description: set if that command has failed}
+        failureDetail: {type: string, description: why it has failed}
+        failureHint: {type: string, description: the remedy}
+        commandHash: {type: string, description: identifies the command that updates a node}
+        execTimeoutMs: {type: integer, minimum: 0}
+        stableMs: {type: integer, minimum: 0}
+        waitTimeoutMs: {type: integer, minimum: 0}
+        ignore: {type: array, items: {type: string}}
+        members: {type: integer, minimum: 0}
+        canaries: {type: integer, minimum: 0}
+        amend: {type: boolean}
+        takeOver: {type: boolean}
+        force: {type: boolean}
+        verify: {type: boolean, description: the client has a command that verifies a node}
+        undo: {type: boolean, description: the client has a command that restores the old version}
     Operation:
       type: object
       required: [kind, id, type, target, state, by, requestId, createdAt, cancellable, progress, failures, failuresTruncated]
       properties:
         kind: {const: Operation}
         id: {type: string, pattern: "^op-"}
-        type: {type: string, x-extensible-enum: [actor.move, actor.restore, dc.evacuate, dc.promote, deadletter.replay, debug.bundle, grain.move, index.backfill, node.drain, node.leave, node.shutdown, placement.move, placement.rebalance, state.backup, state.erase, state.prune]}
+        type: {type: string, x-extensible-enum: [actor.move, actor.restore, cluster.roll, dc.evacuate, dc.promote, deadletter.replay, debug.bundle, grain.move, index.backfill, node.drain, node.leave, node.shutdown, placement.move, placement.rebalance, state.backup, state.erase, state.prune]}
         target: {type: string}
         state: {enum: [pending, running, cancelling, succeeded, failed, partial, cancelled, unknown], description: "unknown: its node has ended before it stored a result"}
         node: {type: string, description: "the node that ran it, if it comes from the history. There, it has the first 100 failures and no file, and `result.omitted` names the members of the result that were too large"}

@@ -12,7 +12,8 @@
 # GOAKTCTL_ENDPOINTS and GOAKTCTL_TLS, or GOAKTCTL_CONTEXT, select the cluster. The role operator is
 # sufficient. MEMBERS is the number of nodes that the cluster must have (default: 3). A VERSION that is
 # lower than a running one is refused, unless ROLL_BACK is 1. With NEW_KINDS=1, FILE may name kinds that
-# only VERSION has.
+# only VERSION has. VERIFY is a command that tests each updated node. UNDO is one like COMMAND that
+# installs the previous version; if it has rolled a bad release back, the exit code is 15.
 #
 # The exit code is that of the goaktctl command that has failed. After a failure, the same
 # arguments continue the unfinished roll.
@@ -103,7 +104,10 @@ if $is_dry_run; then
 fi
 
 step "Roll out $version"
-interruptible goaktctl cluster roll --exec "$command" --members "$members" --yes
+roll_flags=()
+[[ -z ${VERIFY:-} ]] || roll_flags+=(--verify "$VERIFY")
+[[ -z ${UNDO:-} ]] || roll_flags+=(--undo-exec "$UNDO")
+interruptible goaktctl cluster roll --exec "$command" --members "$members" "${roll_flags[@]}" --yes
 
 step "Apply the declarations"
 interruptible goaktctl apply -f "$declarations" --source ci --prune --yes --wait-timeout 2m

@@ -123,7 +123,7 @@ for file in "$@"; do [[ -e $file ]] || fail "$file does not exist" 2; done
 readonly old_plugin=$1 old_declarations=$2 new_plugin=$3 new_declarations=$4
 
 # No variable that is meant for a real cluster may reach the rehearsal.
-unset "${!GOAKTCTL_@}" "${!GOAKTD_@}" MEMBERS
+unset "${!GOAKTCTL_@}" "${!GOAKTD_@}" MEMBERS UNDO VERIFY
 
 # Each run has its own directory, schema and loopback addresses, so several can run at the same time.
 readonly schema=rehearsal_$SRANDOM

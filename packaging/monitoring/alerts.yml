@@ -502,6 +502,15 @@ groups:
           description: Run goaktctl cluster check for both versions, and set the rule again.
           runbook_url: docs/reference/operations/troubleshooting.md#rule-conflict
 
+      - alert: GoaktRollUnfinished
+        expr: count by (job) (goakt_findings{check="roll"} > 0)
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "A roll of {{ $labels.job }} has not ended."
+          description: Run goaktctl cluster check, and continue or cancel the roll.
+          runbook_url: docs/reference/operations/troubleshooting.md#roll
+
       - alert: GoaktActorsMisplaced
         expr: count by (job) (goakt_findings{check="misplaced"} > 0)
         for: 5m

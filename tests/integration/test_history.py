@@ -113,8 +113,8 @@ def test_failures_and_releases_spread_while_the_database_is_down(folder):
 
         first.ctl("quarantine", "release", "poison")
         assert verdicts(second) == {}
-        position = {"node": "n0", "birthdate": "2026-01-01T00:00:00.000Z", "run": "first"}
-        assert request(first, "PUT", "/v1/cluster/roll?revision=0", position)[1]["code"] == "state-unavailable"
+        step = request(first, "POST", "/v1/cluster/roll/step", {"run": "first", "first": True})[1]
+        assert step.get("refusal", step)["code"] in ("unhealthy", "state-unavailable"), "no roll begins in an outage"
         third.kill()
         for node in (first, second):
             eventually("the failure", lambda node=node: "n2" in failed_members(node), CRASH_DETECTION)

@@ -61,24 +61,82 @@ def test_a_roll_restarts_each_node_and_keeps_snapshots_and_cordons(folder):
         assert nodes[0].ctl("ask", "sum", "--int", "0") == '"42"\n'
 
 
-def test_the_progress_of_a_roll_changes_only_from_the_revision_that_was_read(folder):
-    position = {"node": "n0", "birthdate": "2026-01-01T00:00:00.000Z", "run": "first"}
+def test_only_the_latest_run_takes_steps_and_a_step_can_be_repeated(folder):
     with RolledCluster(folder, 1) as cluster:
         node = cluster.launch(0).ready()
 
-        def change(method, query, body=None):
-            status, document = request(node, method, f"/v1/cluster/roll{query}", body)
-            return document["revision"] if status == 200 else document["code"]
+        def step(**body):
+            return request(node, "POST", "/v1/cluster/roll/step", body)[1]
 
         assert progress(node) == {"kind": "Roll", "revision": 0}
-        assert change("PUT", "", position) == change("PUT", "?revision=0", {"node": "n0"}) == "invalid-argument"
-        first = change("PUT", "?revision=0", position)
-        assert change("PUT", "?revision=0", {**position, "run": "second"}) == change("DELETE", "?revision=0") == "version-mismatch"
-        assert progress(node).items() >= {**position, "revision": first}.items()
-        ended = change("DELETE", f"?revision={first}")
-        assert ended > first and progress(node) == {"kind": "Roll", "revision": ended}
-        assert change("PUT", "?revision=0", position) == "version-mismatch"
-        eventually("the audit log", lambda: {line["method"] for line in node.lines("request") if "/v1/cluster/roll" in line["path"]} >= {"PUT", "DELETE"})
+        assert step(first=True)["code"] == step(run="a", speed=1)["code"] == "invalid-argument"
+        eventually("the roll begins", lambda: step(run="a", first=True).get("state") == "checking")
+        draining = eventually("the first command", lambda: (found := step(run="a"))["state"] == "draining" and found)
+        assert step(run="a") == draining, "the command has not been reported"
+        assert step(run="a", revision=draining["revision"] + 1_000_000_000)["code"] == "cluster-unavailable"
+        assert step(run="b", first=True)["state"] == "checking"
+        assert step(run="a", reportedTurn=draining["turn"])["refusal"]["code"] == "roll-conflict"
+        assert request(node, "DELETE", "/v1/cluster/roll")[1]["state"] == "cancelled"
+        assert is_clean(node)
+        eventually("the audit log", lambda: {line["method"] for line in node.lines("request") if "/v1/cluster/roll" in line["path"]} >= {"POST", "DELETE"})
+
+
+def rolls_in_history(node):
+    return [one for one in rows(node, "op", "list")[0] if one["type"] == "cluster.roll"]
+
+
+def test_a_roll_keeps_the_drain_of_an_operator_and_cancels_only_its_own(folder):
+    with RolledCluster(folder, 2) as cluster:
+        cluster.launch_all()
+        nodes = cluster.started
+        nodes[0].ctl("drain", "n1", "--reason", "bad disk", "-y")
+        roll = cluster.roll()
+        assert result_of(roll, 11) is None and "n1 is drained" in roll.errors()
+        nodes[0].ctl("uncordon", "n1")
+
+        nodes[0].ctl("cordon", "n1", "--reason", "new disk")
+        assert result_of(cluster.roll(command="false {node}"), 1) == {"n1": "unfinished", "n0": "pending"}
+        assert states(nodes[0])["n1"] == "drained"
+        assert "a roll is unfinished at n1" in nodes[0].try_ctl("cluster", "check").stdout
+        [running] = rolls_in_history(nodes[0])
+        assert request(nodes[1], "GET", f"/v1/operations/{running['id']}")[1]["phase"] == "stopped"
+
+        nodes[0].ctl("cluster", "roll", "--cancel")
+        assert states(nodes[1]) == {"n0": "active", "n1": "cordoned"} and list(cordons(nodes[0])) == ["n1"]
+        assert "a roll is unfinished" not in nodes[0].try_ctl("cluster", "check").stdout
+        eventually("the history", lambda: request(nodes[1], "GET", f"/v1/operations/{running['id']}")[1].get("state") == "cancelled")
+
+
+@pytest.mark.slow
+def test_a_pending_node_that_has_restarted_gets_its_command_after_the_canary(folder):
+    with RolledCluster(folder, 3) as cluster:
+        cluster.launch_all()
+        flags = ("--canary=1", "--verify=echo {node} >>verified")
+        roll = cluster.roll(*flags)
+        cluster.restart_when_asked(roll, [2])
+        assert result_of(roll) == {"n2": "restarted", "n1": "pending", "n0": "pending"}
+        cluster.replace(1)
+        roll = cluster.roll(*flags)
+        cluster.restart_when_asked(roll, (1, 0))
+        assert set(result_of(roll).values()) == {"restarted"} and "nothing was tested" in roll.errors()
+        assert (folder / "verified").read_text().split() == ["n2", "n1", "n0"]
+        assert [(one["state"], one["progress"]["done"]) for one in rolls_in_history(cluster.started[0])] == [("succeeded", 3)]
+
+
+@pytest.mark.long
+def test_a_roll_names_a_member_that_is_down_and_returns_its_node_to_service(folder):
+    with RolledCluster(folder, 3) as cluster:
+        cluster.launch_all()
+        nodes = cluster.started
+        assert result_of(cluster.roll(command="false {node}"), 1)["n2"] == "unfinished"
+        nodes[1].stop()
+        assert states(nodes[0])["n2"] == "drained"
+        roll = cluster.roll("--amend", "--take-over")
+        eventually("the roll names it", lambda: "n1 is down" in roll.errors())
+        eventually("n2 serves", lambda: states(nodes[0])["n2"] == "active")
+        cluster.launch(1)
+        cluster.restart_when_asked(roll, (2, 1, 0))
+        assert set(result_of(roll).values()) == {"restarted"}
 
 
 @pytest.mark.slow
@@ -126,10 +184,9 @@ def test_a_roll_stops_at_each_fault_and_can_be_continued(folder):
         roll = cluster.roll(command=failing)
         refused(roll, 1, "has exited with 3", at_first)
         assert "add --take-over" in roll.errors()
-        refused(cluster.roll("--wait-timeout=100ms", command=failing), 8, "the timeout of that command", at_first)
-        assert nodes[0].try_ctl("cluster", "roll", "--cancel").returncode == 4
-        nodes[0].ctl("cluster", "roll", "--cancel", "--take-over")
-        assert is_clean(nodes[0])
+        refused(cluster.roll("--wait-timeout=100ms", command=failing), 8, "the timeout of an earlier command", at_first)
+        nodes[0].ctl("cluster", "roll", "--cancel")
+        assert is_clean(nodes[0]) and states(nodes[0])["n2"] == "active"
 
         # The record keeps the size of the cluster, and identifies the command.
         for flags in (["--members=4"], []):
@@ -162,22 +219,27 @@ def test_a_roll_stops_at_each_fault_and_can_be_continued(folder):
         first.send_signal(signal.SIGINT)
         refused(first, 130, "the roll has stopped at n1")
         at_second = {"n2": "restarted", "n1": "unfinished", "n0": "pending"}
-        refused(cluster.roll("--wait-timeout=100ms"), 8, "the timeout of that command", at_second)
+        refused(cluster.roll("--wait-timeout=100ms"), 8, "the timeout of an earlier command", at_second)
         nodes[1].stop()
         cluster.end_command()
         eventually("n1 has left", lambda: "n1" not in states(nodes[0]))
-        refused(cluster.roll("--take-over", "--wait-timeout=1s"), 8, "start n1", at_second)
+
+        # Nobody has seen that command succeed, so it runs again.
+        first = cluster.roll("--take-over")
+        eventually("the command", lambda: cluster.asked() == ["n2", "n1", "n1"])
+        cluster.commands += 1
+        cluster.end_command()
+        eventually("the first roll waits", lambda: "waiting for a new process" in first.errors())
 
         # Between commands, the later roll continues.
-        first = cluster.roll()
-        eventually("the first roll waits", lambda: "waiting for a new process" in first.errors())
+        refused(cluster.roll("--wait-timeout=1s"), 8, "start n1", at_second)
+        refused(first, 4, "roll-conflict")
         cluster.endpoints = [2]
         second = cluster.roll()
-        refused(first, 4, "roll-conflict")
         cluster.launch(1)
         cluster.restart_when_asked(second, [0])
         assert set(result_of(second).values()) == {"restarted"}
-        assert cluster.asked() == ["n2", "n1", "n0"]
+        assert cluster.asked() == ["n2", "n1", "n1", "n0"]
         assert is_clean(nodes[0]) and set(states(nodes[0]).values()) == {"active"}
 
 

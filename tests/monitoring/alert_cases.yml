@@ -303,6 +303,19 @@ tests:
           - {value: 1, labels: '{alertname="GoaktWraparoundNear", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktDatabaseWarns", severity="warning", job="goakt"}'}
 
+  - name: A roll is left unfinished
+    interval: 1m
+    input_series:
+      - {series: 'goakt_findings{job="goakt", instance="a", check="roll"}', values: 0 1x70}
+    promql_expr_test:
+      - expr: count by (alertname, severity, job) (ALERTS{alertname="GoaktRollUnfinished", alertstate="firing"})
+        eval_time: 30m
+        exp_samples: []
+      - expr: count by (alertname, severity, job) (ALERTS{alertname="GoaktRollUnfinished", alertstate="firing"})
+        eval_time: 65m
+        exp_samples:
+          - {value: 1, labels: '{alertname="GoaktRollUnfinished", severity="warning", job="goakt"}'}
+
   - name: Two clusters use one store
     interval: 1m
     input_series:

@@ -1,4 +1,4 @@
-// The actors of tests/integration/test_roll_of_trees.py. A site has the descendants "device",
+// The actors of the tests of rolls. A site has the descendants "device",
 // "device/sensor" and "pool", which is a router. Its sender numbers the messages for each of them.
 
 #include <goakt/actor/router.h>
@@ -11,9 +11,13 @@
 #include <array>
 #include <chrono>
 #include <cstdint>
+#include <cstdlib>
+#include <memory>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
+#include <thread>
 
 namespace {
 
@@ -144,9 +148,50 @@ class Sender final : public Counting {
   static constexpr auto handles = goakt::handlers(&Sender::set, &Sender::send_round, &Sender::read);
 };
 
+// The fault of this release, for tests/integration/test_roll_judgement.py.
+bool has_fault(std::string_view name) {
+  const char* const fault = std::getenv("ROLLED_FAULT");
+  return fault != nullptr && name == fault;
+}
+
+// It counts its calls. Only the kind with `kIsFaulty` has the fault.
+template <bool kIsFaulty>
+class Calls final : public Counting {
+  static bool fails(std::string_view name) { return kIsFaulty && has_fault(name); }
+
+  goakt::Status pre_start(goakt::Context&) override {
+    if (fails("start")) return goakt::fail("rolled.Unconfigured", "a setting is missing");
+    return {};
+  }
+
+  goakt::Status restore_snapshot(std::string_view snapshot) override {
+    if (fails("snapshot")) return goakt::fail("rolled.Damaged", "the format is unknown");
+    return Counting::restore_snapshot(snapshot);
+  }
+
+  void call(const Numbered& m, ReceiveContext& ctx) {
+    if (fails("throw") || fails("outage") || (fails("flaky") && m.value() % 5 == 0))
+      throw std::runtime_error("the total is wrong");
+    if (fails("refuse") && m.value() % 10 != 0)
+      return ctx.reject(goakt::fail("rolled.SoldOut", "nothing is left").value());
+    if (fails("hang")) std::this_thread::sleep_for(12s);
+    add("calls");
+    ctx.response(Numbered(m));
+  }
+
+  Struct read(const Empty& m) const { return counts(m); }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Calls::call, &Calls::read);
+};
+
 }  // namespace
 
 GOAKT_PLUGIN("rolled", plugin) {
   plugin.actor<Level>("rolled.site", {.long_lived = true});
   plugin.actor<Sender>("rolled.sender", {.long_lived = true});
+  const auto resumes = std::make_shared<goakt::Supervisor>();
+  resumes->any_error(goakt::Directive::resume);
+  plugin.actor<Calls<true>>("rolled.faulty", {.supervisor = resumes, .long_lived = true});
+  plugin.actor<Calls<false>>("rolled.sound", {.supervisor = resumes, .long_lived = true});
 }

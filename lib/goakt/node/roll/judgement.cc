@@ -14,6 +14,8 @@ using records::Attempts;
 constexpr double kSufficientEvidence = 7;
 // After so many attempts without a failure, a kind is not expected to fail.
 constexpr std::uint64_t kCleanAttempts = 20;
+// Fewer attempts are worth a longer watch.
+constexpr std::uint64_t kTellingAttempts = 10;
 constexpr std::size_t kMaxErrorBytes = 500;
 
 Attempts after_mark(const Attempts& now, const Attempts& mark) {
@@ -103,7 +105,7 @@ Verdict judge(Trials& trials, const Totals& old_version, const Totals& new_versi
       verdict.suspicion = failures;
     else if (ours.hanging != 0 && !trial.is_slow)
       verdict.suspicion = "handlers of the kind " + kind + " hang, unlike those of the old version";
-    else if (ours.actors != 0 && of_new.all == 0 && of_old.all != 0 && !trial.has_passed)
+    else if (ours.actors != 0 && of_new.all < kTellingAttempts && of_old.all != 0 && !trial.has_passed)
       verdict.awaits_messages = true;
   }
   return verdict;

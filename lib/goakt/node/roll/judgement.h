@@ -32,7 +32,7 @@ struct Verdict {
   std::string worse = {};
   // The evidence is thin. It counts if it is still there when the watch has lasted longer.
   std::string suspicion = {};
-  // The new version has actors of a busy kind that have not ended any message yet.
+  // The new version has actors of a busy kind that have had few messages yet.
   bool awaits_messages = false;
 };
 

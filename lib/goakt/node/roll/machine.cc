@@ -152,8 +152,9 @@ class Transition {
               " members are present; if that is intended, use --members " +
               std::to_string(count_present())};
     // The drain decides whether enough members are active, and causes "cordoned" if it is forced.
+    // Whether a broken kind is the fault of the new version is for the judgement to say.
     for (const CriticalFinding& finding : seen_.findings)
-      if (finding.check != "cordoned" && !ignores(finding.check))
+      if (finding.check != "cordoned" && finding.check != "kind-broken" && !ignores(finding.check))
         return {"the check reports " + finding.check + ": " + finding.detail};
     return {};
   }

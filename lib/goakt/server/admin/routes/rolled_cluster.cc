@@ -50,8 +50,8 @@ OrProblem<Json> call_own_route(const Router& here, Request request) {
 bool is_partly_drained(const Json& item, const operations::LocalNode& node) {
   const auto member = find_member(node, item.text("id"));
   if (!member || item.text("state") != "cordoned") return false;
-  const auto rules = node.registry()->maintenance.rules().cached();
-  return std::ranges::none_of(
+  const auto rules = node.registry()->maintenance.rules().read();
+  return rules && std::ranges::none_of(
       rules->cordons, [&](const auto& cordon) { return cluster::is_named(*member, cordon.first); });
 }
 
@@ -149,7 +149,7 @@ void RolledCluster::give_share(const std::string& name, const roll::Observation&
     // A move to a named member would override the rules.
     cluster::PlacedActor any;
     any.kind = kind;
-    if (!cluster::broken_preference(any, *target, *rules).reason.empty()) continue;
+    if (cluster::broken_preference(any, *target, *rules)) continue;
     Request move = request_of_roll(request, "POST", "/v1/placement/move");
     const Json body = {{"from", source.member},
                        {"to", name},
