@@ -4,7 +4,7 @@ import time
 import pytest
 
 from support import build
-from support.admin import request
+from support.admin import request, status_of
 from support.cluster import NO_SPREAD
 from support.rolls import COMMAND, RolledCluster, Traffic, result_of
 from support.waiting import eventually
@@ -99,3 +99,21 @@ def test_what_both_versions_have_is_no_alarm(folder, fault):
             cluster.restart_when_asked(roll, (1, 0), NEW)
             assert set(result_of(roll).values()) == {"restarted"}
         assert "nothing was tested" not in roll.errors()
+
+
+@pytest.mark.slow
+def test_a_pod_with_a_worse_version_is_not_ready_until_it_is_the_last(folder):
+    with two_nodes(folder) as cluster:
+        cluster.environment = {"KUBERNETES_SERVICE_HOST": "127.0.0.1"}
+        cluster.seeds = cluster.gossip[:1]
+        old = cluster.launch(0).ready()
+        new = cluster.launch(1, NEW, environment={"ROLLED_FAULT": "throw"}).ready()
+        cluster.settled()
+        with Traffic(cluster):
+            assert status_of(new, "/readyz") == 200
+            old.ctl("move", "faulty0", "--to", "n1", "--yes")
+            eventually("the new pod is not ready", lambda: status_of(new, "/readyz") == 503)
+            assert status_of(old, "/readyz") == 200
+            assert "new-version" in old.try_ctl("cluster", "check", "-o", "json").stdout
+        old.stop()
+        eventually("the last pod is ready", lambda: status_of(new, "/readyz") == 200)

@@ -173,7 +173,7 @@ class Calls final : public Counting {
     if (fails("throw") || fails("outage") || (fails("flaky") && m.value() % 5 == 0))
       throw std::runtime_error("the total is wrong");
     if (fails("refuse") && m.value() % 10 != 0)
-      return ctx.reject(goakt::fail("rolled.SoldOut", "nothing is left").value());
+      return ctx.reject(goakt::Error("rolled.SoldOut", "nothing is left"));
     if (fails("hang")) std::this_thread::sleep_for(12s);
     add("calls");
     ctx.response(Numbered(m));

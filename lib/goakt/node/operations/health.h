@@ -87,6 +87,8 @@ class GOAKT_INTERNAL_API Health {
   Guarded<std::string> api_jwks_error{std::string()};
   // Why the node cannot write its marks to data.dir, or an empty text.
   Guarded<std::string> marks_error{std::string()};
+  // Why roll::ReadinessGate has found this version worse than its predecessor, or an empty text.
+  Guarded<std::string> rejection{std::string()};
 
  private:
   const LocalNode& node_;

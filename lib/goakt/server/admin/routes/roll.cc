@@ -6,6 +6,7 @@
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/roll/as_operation.h"
 #include "goakt/node/roll/machine.h"
+#include "goakt/node/roll/readiness_gate.h"
 #include "goakt/server/admin/resources/needs.h"
 #include "goakt/server/admin/routes/rolled_cluster.h"
 #include "goakt/server/admin/routes/routes.h"
@@ -13,6 +14,8 @@
 
 #include <chrono>
 #include <cstdint>
+#include <cstdlib>
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -164,7 +167,11 @@ Prepared cancel_roll(const RolledCluster& cluster) {
 }  // namespace
 
 void add_roll_routes(Router& router, const operations::LocalNode& node,
-                     operations::Operations& operations) {
+                     operations::Operations& operations, operations::Health& health) {
+  // It works for as long as the routes exist.
+  const auto gate = std::getenv("KUBERNETES_SERVICE_HOST") != nullptr
+                        ? std::make_shared<roll::ReadinessGate>(node, health.rejection)
+                        : nullptr;
   const auto with = [&](auto prepare) {
     return with_part(node, need_registry,
                      [&router, &node, &operations, prepare](const Request& request,
@@ -175,7 +182,7 @@ void add_roll_routes(Router& router, const operations::LocalNode& node,
   // Viewers may not read the errors of the application.
   router.add("GET", "/v1/cluster/roll", Role::operate,
              with_part(node, need_cluster,
-                       [&node](const Request&, const operations::Cluster&) -> HandlerResult {
+                       [&node, gate](const Request&, const operations::Cluster&) -> HandlerResult {
                          const auto stored = fetch_roll(node);
                          if (!stored) return problem(stored.error());
                          return json_response(roll_json(stored->value, stored->revision));

@@ -1,0 +1,68 @@
+#include "goakt/node/roll/readiness_gate.h"
+
+#include "goakt/actor/inspection/outcomes.h"
+#include "goakt/remote/peer_client.h"
+#include "goakt/remote/wire/member_requests.h"
+
+#include <chrono>
+#include <cstddef>
+#include <utility>
+
+namespace goakt::roll {
+
+namespace {
+
+constexpr std::chrono::seconds kGateInterval{1};
+constexpr std::chrono::seconds kGateTimeout{2};
+constexpr std::chrono::seconds kLastingSuspicion{5};
+// The cost does not grow with the cluster.
+constexpr std::size_t kComparedMembers = 3;
+
+// An older version that has started later belongs to a rollback, which must not be held up.
+std::vector<cluster::Member> working_predecessors(const cluster::ClusterView& view) {
+  std::vector<cluster::Member> found;
+  for (const cluster::Member& peer : view.peers())
+    if (found.size() < kComparedMembers && peer.is_working() && cluster::is_active(peer) &&
+        !peer.status.is_impaired(/*for_durable=*/true) && peer.birthdate < view.self().birthdate &&
+        peer.status.has_reported() && peer.status.is_outdated_by(view.self().status))
+      found.push_back(peer);
+  return found;
+}
+
+}  // namespace
+
+ReadinessGate::ReadinessGate(const operations::LocalNode& node, Guarded<std::string>& rejection)
+    : node_(node), rejection_(rejection) {
+  post_repeatedly(thread_.executor(), kGateInterval, [this] { compare(); });
+}
+
+void ReadinessGate::compare() {
+  if (node_.cluster() == nullptr || !node_.system().is_running()) return;
+  const std::vector<cluster::Member> members = working_predecessors(node_.view());
+  // Without them, the updated nodes are all that is left.
+  if (members.empty()) return rejection_.set({});
+  if (!rejection_.get().empty()) return;
+  Totals of_old, of_new;
+  std::vector<cluster::MemberId> ids;
+  for (const cluster::Member& member : members) {
+    const auto outcomes =
+        node_.client()->call(member.address(), wire::GetOutcomes(), kGateTimeout).get();
+    if (!outcomes) return;
+    add_outcomes(of_old, *outcomes);
+    ids.push_back(member.id);
+  }
+  add_outcomes(of_new, count_outcomes(node_.system()));
+  // Sums over other members cannot be compared with the marks.
+  if (ids != compared_) mark(trials_, of_old, compared_.empty() ? Totals() : of_new);
+  compared_ = std::move(ids);
+  const Verdict verdict = judge(trials_, of_old, of_new);
+  const TimePoint now = SystemClock::instance().now();
+  if (verdict.suspicion.empty())
+    suspected_since_.reset();
+  else if (!suspected_since_)
+    suspected_since_ = now;
+  const bool has_lasted = suspected_since_ && now - *suspected_since_ >= kLastingSuspicion;
+  rejection_.set(has_lasted ? verdict.suspicion : verdict.worse);
+}
+
+}  // namespace goakt::roll
