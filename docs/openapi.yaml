@@ -398,6 +398,7 @@ paths:
       x-role: viewer
       summary: "The operations of this node and, without `node`, of former members, newest first; the cluster keeps its last 1000 for a week"
       parameters:
+        - {name: actor, in: query, schema: {type: string}, description: only those whose result or failures name this actor}
         - {name: running, in: query, schema: {type: boolean}}
         - {name: state, in: query, schema: {enum: [pending, running, cancelling, succeeded, failed, partial, cancelled, unknown]}}
         - {name: type, in: query, schema: {type: string}}

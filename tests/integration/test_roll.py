@@ -59,6 +59,8 @@ def test_a_roll_restarts_each_node_and_keeps_snapshots_and_cordons(folder):
         assert cordons(nodes[0]) == before
         assert states(nodes[0]) == {"n0": "active", "n1": "cordoned", "n2": "active"}
         assert nodes[0].ctl("ask", "sum", "--int", "0") == '"42"\n'
+        assert ("node.drain", "n2") in [(one["type"], one["target"]) for one in rows(nodes[0], "op", "list", "--actor", "sum")[0]]
+        assert rows(nodes[0], "op", "list", "--actor", "other")[0] == []
 
 
 def test_only_the_latest_run_takes_steps_and_a_step_can_be_repeated(folder):

@@ -23,6 +23,7 @@ Command operation_list_command() {
   struct Options {
     bool running = false;
     std::string type;
+    std::string actor;
     Paging paging{.order = "-createdAt"};
   };
 
@@ -33,17 +34,20 @@ Command operation_list_command() {
       .summary = "List operations, most recent first",
       .http = "GET /v1/operations",
       .examples = {"goaktctl op list --running"},
-      .flags =
-          with_list_flags({{"--running", &o->running, "only operations that have not finished"},
-                           {"--type", &o->type,
-                            "only operations of this type (debug.bundle, deadletter.replay, ...)"}},
-                          o->paging),
+      .flags = with_list_flags(
+          {{"--running", &o->running, "only operations that have not finished"},
+           {"--type", &o->type,
+            "only operations of this type (debug.bundle, deadletter.replay, ...)"},
+           {"--actor", &o->actor,
+            "only operations that have moved this actor, or name it in a loss or a failure"}},
+          o->paging),
       .nodes = several_nodes(o->paging.nodes),
       .run = [o](Session& session) -> int {
         if (!o->type.empty())
           if (const auto error = field_value_error("Operation", "type", o->type))
             return session.usage("--type: " + *error);
         Query query("/v1/operations");
+        query.add("actor", o->actor);
         query.add_switch("running", o->running).add("type", o->type);
         return print_cluster_pages(session, schema_of("op"), query, o->paging);
       },

@@ -23,8 +23,8 @@
 #include <span>
 #include <utility>
 
-// The client of a rolling restart. The nodes decide each step (goakt/node/roll/machine.h); this runs
-// the commands that they ask for, and prints.
+// The client of a rolling restart. The nodes decide each step (goakt/node/roll/machine.h); this
+// runs the commands that they ask for, and prints.
 
 namespace goaktctl {
 
@@ -78,10 +78,10 @@ tl::unexpected<CallFailure> roll_failure(int exit, std::string_view code, std::s
 // Converts the `refusal` or the `failure` of a step.
 tl::unexpected<CallFailure> failure_of_step(const Json& failure) {
   constexpr std::pair<std::string_view, int> kExits[] = {
-      {"roll-conflict", Exit::conflict},   {"roll-rejected", Exit::conflict},
-      {"command-changed", Exit::conflict}, {"not-drained", Exit::conflict},
+      {"roll-conflict", Exit::conflict},    {"roll-rejected", Exit::conflict},
+      {"command-changed", Exit::conflict},  {"not-drained", Exit::conflict},
       {"wait-timeout", Exit::wait_timeout}, {"not-restarted", Exit::impossible},
-      {"unhealthy", Exit::unhealthy},      {"rejected", Exit::unhealthy},
+      {"unhealthy", Exit::unhealthy},       {"rejected", Exit::unhealthy},
       {"unsupported", Exit::unsupported}};
   const std::string code = failure.text("code");
   int exit = Exit::failed;
@@ -268,7 +268,8 @@ class Roll {
     std::vector<Json> steps;
     for (const Json& node : first->items("detail.result.nodes")) {
       const std::string progress = node.text("roll");
-      if (undoes ? progress == "pending" || progress == "undone" : progress == "restarted") continue;
+      if (undoes ? progress == "pending" || progress == "undone" : progress == "restarted")
+        continue;
       const auto command = command_for(undoes ? o_.undo_exec : o_.exec, node);
       if (!command) return tl::unexpected(command.error());
       steps.push_back({{"name", node.text("name")}, {"command", *command}});
@@ -517,10 +518,11 @@ class Roll {
 
   int report_stop(const CallFailure& failure) {
     const std::string name = roll_.text("node");
-    std::string hint = !failure.hint.empty()                  ? failure.hint
+    std::string hint = !failure.hint.empty()                   ? failure.hint
                        : find_named(members_, name) == nullptr ? "start " + name
                                                                : "remove the cause";
-    if (failure.code != "rejected") hint += "; then run the roll again, or abandon it with --cancel";
+    if (failure.code != "rejected")
+      hint += "; then run the roll again, or abandon it with --cancel";
     if (roll_.is_true("commandMayRun"))
       hint += "; if the command has ended, also on the node's machine, add --take-over";
     return session_.fail(failure.exit, failure.code,
@@ -574,8 +576,10 @@ std::vector<Command> roll_commands() {
       Flag{"--exec-timeout", &o->exec_timeout,
            "time for the command to end, and for the old process to stop"}
           .positive(),
-      {"--stable", &o->stable, "time for which each new node is watched; a tenth of it without actors"},
-      {"--ignore", &o->ignored, "critical finding, or comparison, that does not stop the roll; repeatable"},
+      {"--stable", &o->stable,
+       "time for which each new node is watched; a tenth of it without actors"},
+      {"--ignore", &o->ignored,
+       "critical finding, or comparison, that does not stop the roll; repeatable"},
       {"--amend", &o->amends, "continue an unfinished roll with another command"},
       Flag{"--members", &o->members,
            "number of members that the cluster must keep, if it has shrunk on purpose"}

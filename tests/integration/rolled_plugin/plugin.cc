@@ -159,6 +159,19 @@ template <bool kIsFaulty>
 class Calls final : public Counting {
   static bool fails(std::string_view name) { return kIsFaulty && has_fault(name); }
 
+  void call(const Numbered& m, ReceiveContext& ctx) {
+    if (fails("throw") || fails("outage") || (fails("flaky") && m.value() % 5 == 0))
+      throw std::runtime_error("the total is wrong");
+    if (fails("refuse") && m.value() % 10 != 0)
+      return ctx.reject(goakt::fail("rolled.SoldOut", "nothing is left").value());
+    if (fails("hang")) std::this_thread::sleep_for(12s);
+    add("calls");
+    ctx.response(Numbered(m));
+  }
+
+  Struct read(const Empty& m) const { return counts(m); }
+
+ public:
   goakt::Status pre_start(goakt::Context&) override {
     if (fails("start")) return goakt::fail("rolled.Unconfigured", "a setting is missing");
     return {};
@@ -169,19 +182,6 @@ class Calls final : public Counting {
     return Counting::restore_snapshot(snapshot);
   }
 
-  void call(const Numbered& m, ReceiveContext& ctx) {
-    if (fails("throw") || fails("outage") || (fails("flaky") && m.value() % 5 == 0))
-      throw std::runtime_error("the total is wrong");
-    if (fails("refuse") && m.value() % 10 != 0)
-      return ctx.reject(goakt::Error("rolled.SoldOut", "nothing is left"));
-    if (fails("hang")) std::this_thread::sleep_for(12s);
-    add("calls");
-    ctx.response(Numbered(m));
-  }
-
-  Struct read(const Empty& m) const { return counts(m); }
-
- public:
   static constexpr auto handles = goakt::handlers(&Calls::call, &Calls::read);
 };
 
@@ -192,6 +192,6 @@ GOAKT_PLUGIN("rolled", plugin) {
   plugin.actor<Sender>("rolled.sender", {.long_lived = true});
   const auto resumes = std::make_shared<goakt::Supervisor>();
   resumes->any_error(goakt::Directive::resume);
-  plugin.actor<Calls<true>>("rolled.faulty", {.supervisor = resumes, .long_lived = true});
-  plugin.actor<Calls<false>>("rolled.sound", {.supervisor = resumes, .long_lived = true});
+  plugin.actor<Calls<true>>("rolled.faulty", {.long_lived = true, .supervisor = resumes});
+  plugin.actor<Calls<false>>("rolled.sound", {.long_lived = true, .supervisor = resumes});
 }

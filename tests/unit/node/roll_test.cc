@@ -32,7 +32,9 @@ struct World {
     return *std::ranges::find(seen.members, name, &roll::SeenMember::name);
   }
 
-  void restart(const std::string& name) { member(name) = {.name = name, .birthdate = next_birthdate()}; }
+  void restart(const std::string& name) {
+    member(name) = {.name = name, .birthdate = next_birthdate()};
+  }
 
   void begin_run() {
     input.run += "x";
@@ -136,7 +138,8 @@ TEST_CASE("roll: it names a member that fails during a drain, and ends that drai
   CHECK(world.updated.size() == 3);
 }
 
-TEST_CASE("roll: it waits for a node that an operator drains, and a cancellation keeps that drain") {
+TEST_CASE(
+    "roll: it waits for a node that an operator drains, and a cancellation keeps that drain") {
   World world(3);
   world.step_until(RollState::watching);
   world.member("n1").state = "drained";

@@ -14,8 +14,7 @@ namespace goakt::operations {
 class GOAKT_INTERNAL_API Cordons {
  public:
   // The arguments must outlive it, and the runner must be closed before it is destroyed.
-  Cordons(const Dependencies& deps, OperationRunner& runner, OwnState& state,
-          Drainer& drainer)
+  Cordons(const Dependencies& deps, OperationRunner& runner, OwnState& state, Drainer& drainer)
       : deps_(deps), runner_(runner), state_(state), drainer_(drainer) {}
 
   // Both block until the other members know the new state, for a second at most, and succeed if

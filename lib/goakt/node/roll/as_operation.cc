@@ -29,7 +29,8 @@ std::uint64_t count_done(const records::Roll& roll) {
 Json result_of(const records::Roll& roll) {
   Json nodes = Json::array();
   for (const records::RolledNode& node : roll.nodes)
-    nodes.push_back({{"name", node.name}, {"host", node.host}, {"roll", progress_word(roll, node)}});
+    nodes.push_back(
+        {{"name", node.name}, {"host", node.host}, {"roll", progress_word(roll, node)}});
   std::vector<std::string> tested, untested;
   for (const auto& [kind, trial] : roll.kinds)
     (trial.has_passed ? tested : untested).push_back(kind);

@@ -77,7 +77,7 @@ void mark(Trials& trials, const Totals& old_version, const Totals& new_version) 
     for (const auto& entry : *version) trials.try_emplace(entry.first);
   for (auto& [kind, trial] : trials) {
     trial.old_mark = totals_of(old_version, kind).attempts;
-    trial.new_mark = totals_of(new_version, kind).attempts;
+    if (trial.has_passed) trial.new_mark = totals_of(new_version, kind).attempts;
   }
 }
 
@@ -91,10 +91,10 @@ Verdict judge(Trials& trials, const Totals& old_version, const Totals& new_versi
     const Attempts of_old = after_mark(theirs.attempts, trial.old_mark);
     // Without a comparison at the same time, an outside service could be the cause.
     if (trial.has_passed && of_old.all == 0) continue;
-    const std::string failures =
-        "the kind " + kind + " has failed in " + failed_of_all(of_new) +
-        " attempts, and with the old version in " +
-        failed_of_all(of_old.all != 0 ? of_old : theirs.attempts) + ": " + ours.last_error;
+    const std::string failures = "the kind " + kind + " has failed in " + failed_of_all(of_new) +
+                                 " attempts, and with the old version in " +
+                                 failed_of_all(of_old.all != 0 ? of_old : theirs.attempts) + ": " +
+                                 ours.last_error;
     if (fails_more_often(of_new, tolerated_ratio(of_old, theirs.attempts)))
       return {.worse = failures};
     // A supervisor may stop an actor at its first failure, so that no further evidence comes.
@@ -105,7 +105,8 @@ Verdict judge(Trials& trials, const Totals& old_version, const Totals& new_versi
       verdict.suspicion = failures;
     else if (ours.hanging != 0 && !trial.is_slow)
       verdict.suspicion = "handlers of the kind " + kind + " hang, unlike those of the old version";
-    else if (ours.actors != 0 && of_new.all < kTellingAttempts && of_old.all != 0 && !trial.has_passed)
+    else if (ours.actors != 0 && of_new.all < kTellingAttempts && of_old.all != 0 &&
+             !trial.has_passed)
       verdict.awaits_messages = true;
   }
   return verdict;

@@ -36,7 +36,7 @@ struct Verdict {
   bool awaits_messages = false;
 };
 
-// Begins a watch: only what happens from now on is compared.
+// Begins a watch. What has happened before counts only for the kinds that have not passed yet.
 GOAKT_INTERNAL_API void mark(Trials& trials, const Totals& old_version, const Totals& new_version);
 // Also notes the kinds whose old handlers hang.
 GOAKT_INTERNAL_API Verdict judge(Trials& trials, const Totals& old_version,

@@ -61,6 +61,15 @@ std::vector<std::string> held_nodes(const Roll& roll, const Observation& seen) {
   return names;
 }
 
+// The node may have restarted before the client's drain has reached it.
+void follow_drained_process(Roll& roll, const Observation& seen) {
+  if (roll.state != RollState::draining && roll.state != RollState::taking_back) return;
+  const SeenMember* const member = find_present(seen, roll.node);
+  if (member == nullptr || (member->state != "draining" && member->state != "drained")) return;
+  for (RolledNode& node : roll.nodes)
+    if (node.name == roll.node) node.birthdate = member->birthdate;
+}
+
 // One call of advance().
 class Transition {
  public:
@@ -129,13 +138,17 @@ class Transition {
     return sum;
   }
 
+  Verdict compare() {
+    return ignores(kComparison) ? Verdict() : judge(roll_.kinds, totals(false), totals(true));
+  }
+
   // `exempt` may be out of service.
   Obstacle find_obstacle(const std::string& exempt) const {
     for (const RolledNode& one : roll_.nodes)
       if (one.name != exempt && find_present(seen_, one.name) == nullptr)
-        return {one.name + " is down",
-                "start " + one.name + ", or use --members " + std::to_string(count_present()) +
-                    " if it was removed on purpose"};
+        return {one.name + " is down", "start " + one.name + ", or use --members " +
+                                           std::to_string(count_present()) +
+                                           " if it was removed on purpose"};
     for (const SeenMember& one : seen_.members) {
       if (one.name == exempt || one.state == "failed") continue;
       const std::string word = hint_word("node", one.name);
@@ -386,6 +399,8 @@ class Transition {
       node().is_held = false;
       return stop({"not-drained", roll_.node + " is no longer drained"});
     }
+    // The drain has given the updated nodes more work than their share.
+    if (const Verdict verdict = compare(); !verdict.worse.empty()) return reject(verdict.worse);
     Obstacle obstacle = find_obstacle(roll_.node);
     if (!obstacle && !in_.is_forced && member()->state != "drained")
       obstacle.detail = roll_.node + " is " + member()->state;
@@ -434,12 +449,13 @@ class Transition {
     }
     if (!has_restarted_nothing()) return wait("a new process of " + roll_.node, missing_process());
     node().progress = NodeProgress::attempted;
-    fail_update({"not-restarted", "the command has succeeded, but has not restarted " + roll_.node});
+    fail_update(
+        {"not-restarted", "the command has succeeded, but has not restarted " + roll_.node});
   }
 
   void watch() {
     const Totals of_old = totals(false), of_new = totals(true);
-    const Verdict verdict = ignores(kComparison) ? Verdict() : judge(roll_.kinds, of_old, of_new);
+    const Verdict verdict = compare();
     if (!verdict.worse.empty()) return reject(verdict.worse);
     Obstacle obstacle = find_obstacle({});
     if (!obstacle && seen_.are_partitions_moving)
@@ -516,6 +532,12 @@ class Transition {
 
   // No finding stops this, because the new version is the likely cause.
   void choose_way_back() {
+    // An old node that was drained for its update is needed again.
+    for (RolledNode& one : roll_.nodes) {
+      if (may_be_updated(one) || !is_held(one, seen_)) continue;
+      one.is_held = false;
+      return step_.releases.push_back(one.name);
+    }
     const auto loaded = std::ranges::find_if(
         roll_.nodes, [this](const RolledNode& one) { return has_work_to_take_back(one); });
     const auto is_out = [this](const RolledNode& one) {
@@ -589,12 +611,14 @@ bool needs_findings(RollState state) {
 
 Step advance(Roll roll, const Observation& seen, const Input& input) {
   GOAKT_ASSERT(!input.run.empty());
+  follow_drained_process(roll, seen);
   return Transition(std::move(roll), seen, input).make();
 }
 
 Step cancel(Roll roll, const Observation& seen) {
   Step step{.roll = std::move(roll)};
   if (!step.roll.is_unfinished()) return step;
+  follow_drained_process(step.roll, seen);
   step.releases = held_nodes(step.roll, seen);
   step.roll.state = RollState::cancelled;
   return step;

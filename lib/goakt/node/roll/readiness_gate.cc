@@ -22,7 +22,7 @@ constexpr std::size_t kComparedMembers = 3;
 std::vector<cluster::Member> working_predecessors(const cluster::ClusterView& view) {
   std::vector<cluster::Member> found;
   for (const cluster::Member& peer : view.peers())
-    if (found.size() < kComparedMembers && peer.is_working() && cluster::is_active(peer) &&
+    if (found.size() < kComparedMembers && peer.is_working() && peer.status.state == cluster::NodeState::active &&
         !peer.status.is_impaired(/*for_durable=*/true) && peer.birthdate < view.self().birthdate &&
         peer.status.has_reported() && peer.status.is_outdated_by(view.self().status))
       found.push_back(peer);
@@ -53,7 +53,10 @@ void ReadinessGate::compare() {
   }
   add_outcomes(of_new, count_outcomes(node_.system()));
   // Sums over other members cannot be compared with the marks.
-  if (ids != compared_) mark(trials_, of_old, compared_.empty() ? Totals() : of_new);
+  if (ids != compared_) {
+    if (!compared_.empty()) note_passed(trials_, of_new);
+    mark(trials_, of_old, of_new);
+  }
   compared_ = std::move(ids);
   const Verdict verdict = judge(trials_, of_old, of_new);
   const TimePoint now = SystemClock::instance().now();

@@ -108,8 +108,8 @@ struct GOAKT_INTERNAL_API GetWork {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// A request for count_outcomes() of a goaktd, which may be this node. Error: invalid_response if the
-// version of that node does not count them.
+// A request for count_outcomes() of a goaktd, which may be this node. Error: invalid_response if
+// the version of that node does not count them.
 struct GOAKT_INTERNAL_API GetOutcomes {
   using Response = Outcomes;
   Encoded<Response> encode(const HostPort& node) const;

@@ -142,7 +142,13 @@ TEST_CASE("the document of release 3.1 is unpacked, with its zone rules and its 
   CHECK((member.rules() == expected));
   CHECK((member.member.records->cached().get(records::kRolls, records::Roll::kKey)->value ==
          records::Roll{.state = records::RollState::stopped,
- .nodes = {{"n3", "", records::NodeProgress::attempted, "b", true}}, .node = "n3", .run = "run-1", .command_hash = "h", .members = 3, .command_deadline = WallTime(std::chrono::milliseconds(7)), .turn = 1}));
+                       .nodes = {{"n3", "", records::NodeProgress::attempted, "b", true}},
+                       .node = "n3",
+                       .run = "run-1",
+                       .command_hash = "h",
+                       .members = 3,
+                       .command_deadline = WallTime(std::chrono::milliseconds(7)),
+                       .turn = 1}));
   CHECK(!member.imports(document));
   CHECK(!member.imports(R"({"pins":[]})"));
 }

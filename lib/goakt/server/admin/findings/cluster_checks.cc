@@ -8,10 +8,10 @@
 #include "goakt/cluster/members/io/authority.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
+#include "goakt/cluster/records/roll.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/stored/stored_actors.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/cluster/records/roll.h"
 #include "goakt/node/datacenter_role.h"
 #include "goakt/node/lease_keeper.h"
 #include "goakt/node/operations/health.h"
@@ -24,10 +24,10 @@
 #include "goakt/remote/wire/member_requests.h"
 #include "goakt/server/admin/findings/inspection.h"
 #include "goakt/server/admin/forwarding/member_request.h"
-#include "goakt/server/admin/resources/recent_records.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/needs.h"
+#include "goakt/server/admin/resources/recent_records.h"
 #include "goakt/server/admin/rest.h"
 
 #include <algorithm>

@@ -9,8 +9,8 @@ namespace goakt::admin {
 
 // The parameters that choose a node or affect a change.
 inline constexpr std::string_view kChangeParameters[] = {
-    "acceptLosses", "dc",    "dryRun", "firstLine", "force",   "ifExists",
-    "node",         "nodes", "prune",  "skipPlan"};
+    "acceptLosses", "dc",   "dryRun", "firstLine", "force",
+    "ifExists",     "node", "nodes",  "prune",     "skipPlan"};
 
 // Checks the query parameters that have a fixed set of values according to docs/openapi.yaml. A
 // wrong value must not look like an empty result. Also refuses selectors that are empty or

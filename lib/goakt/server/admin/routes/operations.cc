@@ -81,7 +81,7 @@ Json operation_json(const OperationStatus& status, Role role) {
   if (status.finished) json.set("finishedAt", time_text(*status.finished));
   if (status.deadline) json.set("deadline", time_text(*status.deadline));
   json.set("cancellable", !is_finished(status.state) && !is_drain_of_shutdown(status) &&
- status.type != roll::kOperationType);
+                              status.type != roll::kOperationType);
   json.set("progress", progress_json(status));
   Json failures = Json::array();
   for (const auto& failure : status.failures) failures.push_back(failure_json(failure, role));
@@ -145,6 +145,21 @@ std::vector<OperationStatus> known_operations(const Request& request,
   return known;
 }
 
+// Returns true if an object in the result has that name, as those of moves and losses have.
+bool has_item_named(const Json& json, std::string_view name) {
+  const auto has_it = [&](const Json& part) { return has_item_named(part, name); };
+  return (json.is_object() && json.text("name") == name) ||
+         std::ranges::any_of(json.items(), has_it) ||
+         std::ranges::any_of(json.members(), has_it, &Json::Member::value);
+}
+
+bool concerns_actor(const OperationStatus& status, std::string_view actor) {
+  // The result of a roll names nodes.
+  return status.type != roll::kOperationType &&
+         ((status.result && has_item_named(*status.result, actor)) ||
+          std::ranges::count(status.failures, actor, &operations::OperationFailure::id) != 0);
+}
+
 HandlerResult list_operations(const Request& request, const operations::LocalNode& node,
                               const operations::Operations& operations) {
   const auto limit = query_number(request, "limit", 100, 1, 1'000);
@@ -152,12 +167,14 @@ HandlerResult list_operations(const Request& request, const operations::LocalNod
   const bool running = query_flag(request, "running");
   const std::string_view state = request.query_value("state");
   const std::string_view type = request.query_value("type");
+  const std::string_view actor = request.query_value("actor");
   Json items = Json::array();
   for (const OperationStatus& status : known_operations(request, node, operations)) {
     if (items.items().size() == static_cast<std::size_t>(*limit)) break;
     if ((running && is_finished(status.state)) ||
         (!state.empty() && to_string(status.state) != state) ||
-        (!type.empty() && status.type != type))
+        (!type.empty() && status.type != type) ||
+        (!actor.empty() && !concerns_actor(status, actor)))
       continue;
     items.push_back(operation_json(status, request.role));
   }

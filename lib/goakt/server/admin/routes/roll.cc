@@ -86,8 +86,8 @@ HandlerResult carry_out(const RolledCluster& cluster, const StoredRoll& before,
   Json json = step_json(step, revision);
   for (const std::string& name : step.releases) {
     const std::string failure = cluster.release(name);
-    json["notes"].push_back(name + (failure.empty() ? " is no longer drained"
-                                                    : " may still be drained: " + failure));
+    json["notes"].push_back(
+        name + (failure.empty() ? " is no longer drained" : " may still be drained: " + failure));
   }
   if (step.share) cluster.give_share(*step.share, seen);
   return json_response(json);

@@ -51,8 +51,9 @@ bool is_partly_drained(const Json& item, const operations::LocalNode& node) {
   const auto member = find_member(node, item.text("id"));
   if (!member || item.text("state") != "cordoned") return false;
   const auto rules = node.registry()->maintenance.rules().read();
-  return rules && std::ranges::none_of(
-      rules->cordons, [&](const auto& cordon) { return cluster::is_named(*member, cordon.first); });
+  return rules && std::ranges::none_of(rules->cordons, [&](const auto& cordon) {
+           return cluster::is_named(*member, cordon.first);
+         });
 }
 
 void add_outcomes_of_members(std::vector<roll::SeenMember>& members,
@@ -122,9 +123,10 @@ OrProblem<roll::Observation> RolledCluster::observe(roll::RollState state) const
         seen.findings.push_back({finding.text("check"), finding.text("detail")});
   }
   if (const dmap::MapService* const map = node.registry()->map)
-    seen.are_partitions_moving = std::ranges::any_of(
-        map->status().partitions, [](const auto& partition) { return partition.owners.size() > 1; });
-  if (state >= roll::RollState::restarting && state <= roll::RollState::watching)
+    seen.are_partitions_moving =
+        std::ranges::any_of(map->status().partitions,
+                            [](const auto& partition) { return partition.owners.size() > 1; });
+  if (state >= roll::RollState::drained && state <= roll::RollState::watching)
     add_outcomes_of_members(seen.members, node);
   seen.now = SystemClock::instance().wall();
   return seen;
