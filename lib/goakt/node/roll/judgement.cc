@@ -32,6 +32,8 @@ double estimated_ratio(const Attempts& attempts) {
 double tolerated_ratio(const Attempts& in_watch, const Attempts& ever) {
   double usual = estimated_ratio(ever);
   if (in_watch.failed != 0) usual = std::max(usual, estimated_ratio(in_watch));
+  // What hardly ever works cannot get worse.
+  if (usual > 0.9) return 1;
   return std::min(2 * usual + 0.02, (1 + usual) / 2);
 }
 

@@ -399,8 +399,9 @@ class Transition {
       node().is_held = false;
       return stop({"not-drained", roll_.node + " is no longer drained"});
     }
-    // The drain has given the updated nodes more work than their share.
-    if (const Verdict verdict = compare(); !verdict.worse.empty()) return reject(verdict.worse);
+    // The drain has given the updated nodes more work than their share. After that of the last old
+    // node, nothing runs at the same time to compare them with.
+    if (const Verdict verdict = compare(); !verdict.worse.empty() && !old_members().empty()) return reject(verdict.worse);
     Obstacle obstacle = find_obstacle(roll_.node);
     if (!obstacle && !in_.is_forced && member()->state != "drained")
       obstacle.detail = roll_.node + " is " + member()->state;
