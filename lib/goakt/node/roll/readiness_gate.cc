@@ -22,7 +22,8 @@ constexpr std::size_t kComparedMembers = 3;
 std::vector<cluster::Member> working_predecessors(const cluster::ClusterView& view) {
   std::vector<cluster::Member> found;
   for (const cluster::Member& peer : view.peers())
-    if (found.size() < kComparedMembers && peer.is_working() && peer.status.state == cluster::NodeState::active &&
+    if (found.size() < kComparedMembers && peer.is_working() &&
+        peer.status.state == cluster::NodeState::active &&
         !peer.status.is_impaired(/*for_durable=*/true) && peer.birthdate < view.self().birthdate &&
         peer.status.has_reported() && peer.status.is_outdated_by(view.self().status))
       found.push_back(peer);
