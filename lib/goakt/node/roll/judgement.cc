@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <cstddef>
 
 namespace goakt::roll {
 
@@ -16,7 +15,6 @@ constexpr double kSufficientEvidence = 7;
 constexpr std::uint64_t kCleanAttempts = 20;
 // Fewer attempts are worth a longer watch.
 constexpr std::uint64_t kTellingAttempts = 10;
-constexpr std::size_t kMaxErrorBytes = 500;
 
 Attempts after_mark(const Attempts& now, const Attempts& mark) {
   const std::uint64_t all = now.all - std::min(now.all, mark.all);
@@ -66,7 +64,7 @@ void add_outcomes(Totals& totals, const Outcomes& of_node) {
     sum.attempts.all += one.counts.attempts();
     sum.attempts.failed += one.counts.failures();
     sum.failed_starts += one.counts.failed_starts + one.counts.failed_restores;
-    if (!one.last_error.empty()) sum.last_error = one.last_error.substr(0, kMaxErrorBytes);
+    if (!one.last_error.empty()) sum.last_error = one.last_error;
     // An activity may take any time.
     if (one.type != KindType::actor && one.type != KindType::grain) continue;
     sum.actors += one.actors;

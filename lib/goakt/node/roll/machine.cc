@@ -139,7 +139,13 @@ class Transition {
   }
 
   Verdict compare() {
-    return ignores(kComparison) ? Verdict() : judge(roll_.kinds, totals(false), totals(true));
+    // Without its counts, the old version would seem better than it is.
+    const auto is_silent = [this](const RolledNode& one) {
+      const SeenMember* const found = find_present(seen_, one.name);
+      return !has_new_process(one) && found != nullptr && !found->responds;
+    };
+    if (ignores(kComparison) || std::ranges::any_of(roll_.nodes, is_silent)) return {};
+    return judge(roll_.kinds, totals(false), totals(true));
   }
 
   // `exempt` may be out of service.

@@ -1,21 +1,19 @@
 #include "goakt/server/admin/routes/rolled_cluster.h"
 
-#include "goakt/base/async/completion.h"
 #include "goakt/base/async/poll_loop.h"
 #include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/cluster/placement/choose_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/roll/judgement.h"
-#include "goakt/remote/peer_client.h"
-#include "goakt/remote/wire/member_requests.h"
+#include "goakt/server/admin/forwarding/member_outcomes.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/resources/members.h"
 
 #include <algorithm>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <map>
-#include <memory>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -58,15 +56,21 @@ bool is_partly_drained(const Json& item, const operations::LocalNode& node) {
 
 void add_outcomes_of_members(std::vector<roll::SeenMember>& members,
                              const operations::LocalNode& node) {
-  std::vector<std::pair<roll::SeenMember*, std::shared_ptr<Completion<Outcomes>>>> asked;
-  for (roll::SeenMember& seen : members)
-    if (const auto member = find_member(node, seen.name); member && seen.responds)
-      asked.emplace_back(&seen, Completion<Outcomes>::of([&](auto done) {
-        node.client()
-            ->call(member->address(), wire::GetOutcomes(), kOutcomesTimeout)
-            .then(std::move(done));
-      }));
-  for (const auto& [seen, response] : asked) seen->outcomes = response->wait().value_or(Outcomes());
+  std::vector<roll::SeenMember*> responding;
+  std::vector<cluster::Member> asked;
+  for (roll::SeenMember& seen : members) {
+    const auto member = find_member(node, seen.name);
+    if (!member || !seen.responds) continue;
+    responding.push_back(&seen);
+    asked.push_back(*member);
+  }
+  std::vector<Result<Outcomes>> responses = ask_for_outcomes(asked, node, kOutcomesTimeout);
+  for (std::size_t i = 0; i < responses.size(); ++i) {
+    if (responses[i])
+      responding[i]->outcomes = *std::move(responses[i]);
+    else
+      responding[i]->responds = responding[i]->is_ready = false;
+  }
 }
 
 // The share of a kind comes from the member that has the most.
