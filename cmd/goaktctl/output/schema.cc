@@ -199,7 +199,7 @@ std::string cell_of(const Field& field, const Json& thing, Now now) {
   switch (field.type) {
     case FieldType::seconds:
       return number ? short_duration(*number) : "-";
-    case FieldType::milliseconds:
+    case FieldType::interval:
       return number ? short_duration(*number / 1e3) : "-";
     case FieldType::time:
       return distance(*value, now, field.header != "NEXT" && field.header != "WHEN");

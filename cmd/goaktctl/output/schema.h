@@ -23,7 +23,7 @@ enum class FieldType : std::uint8_t {
   state,
   number,
   seconds,
-  milliseconds,
+  interval,  // in milliseconds
   time,
   switched,
   list,

@@ -214,7 +214,7 @@ std::vector<Schema> make_schemas() {
         {"TARGET", "target", text, 90},
         {"KIND", "kind", text, 60},
         {"EXPRESSION", "expression", text, 70},
-        {"EVERY", "everyMs", milliseconds, 70},
+        {"EVERY", "everyMs", interval, 70},
         {"NEXT", "next", time, 80},
         {"PAUSED", "paused", switched, 75},
         wide({"ZONE", "zone", text, 30}),
