@@ -478,6 +478,8 @@ struct FakeCluster final : GrainDirectory, RemoteRoute, std::enable_shared_from_
 
   void forget(const GrainId&) override {}
 
+  Pid former_handle(const Address&) override { return former; }
+
   void locate(const GrainId&, const ActivationCause&,
               std::function<void(Result<Owner>)> done) override {
     lookups.push_back(std::move(done));
@@ -522,6 +524,7 @@ struct FakeCluster final : GrainDirectory, RemoteRoute, std::enable_shared_from_
 
   bool is_cached = false;
   bool is_confirmed = true;
+  Pid former;  // gets the flushes
   std::vector<std::function<void(Result<Owner>)>> lookups;
   Journal seen;
 };
@@ -589,6 +592,35 @@ TEST_CASE("a grain takes the leftovers of its predecessor before the tells of an
   stage.grains().deactivate(SpeakerId("a"), 1s);
   stage.system.run();
   CHECK(cluster->seen.read() == "released:a");
+}
+
+TEST_CASE("a grain that moves again keeps its name until its predecessor's leftovers are here") {
+  using internal::FlushGrain;
+  const auto cluster = std::make_shared<FakeCluster>();
+  Stage stage({}, {}, {.grains = cluster});
+  // The flush stays open while this grain dozes.
+  cluster->former = must(stage.grains().activate(SpeakerId("b")));
+  REQUIRE(stage.system->tell(SpeakerId("b"), Doze()));
+  REQUIRE(stage.grains().activate(SpeakerId("a"), {}, cluster->elsewhere()->address));
+  stage.tell("a", "2");
+  stage.system.run();
+  stage.grains().deactivate(SpeakerId("a"), 1s);
+  stage.pass(500ms);
+  CHECK(cluster->seen.size() == 0);
+
+  const RemoteAccess runtime(*stage.system);
+  runtime.accept_tell(SpeakerId("a"), Message::of(Say{"1"}), {}, GrainSource::left_over);
+  bool is_answered = false;
+  runtime.ask_async(GrainId("speaker/a"), Message::make<FlushGrain>(FlushGrain::Purpose::leftovers),
+                    {}, 5s, [&](const Result<Message>& reply) { is_answered = reply.has_value(); });
+  stage.system.run();
+  CHECK(is_answered);
+
+  stage.grains().deactivate(SpeakerId("b"), 0s);
+  stage.pass(500ms);
+  cluster->answer(cluster->elsewhere());
+  stage.system.run();
+  CHECK(cluster->seen.read() == "released:b released-with-leftovers:a 1 2");
 }
 
 TEST_CASE("a flush that only follows tells activates no grain") {

@@ -83,6 +83,32 @@ class Meter final : public goakt::Actor {
   static constexpr auto handles = goakt::handlers(&Meter::note);
 };
 
+// The same for a sender whose activations end, so that their handles have no name any more.
+class Tally final : public goakt::Actor {
+  goakt::Task<void> note(const Number& m, ReceiveContext& ctx) {
+    (*journal_)["tally"].push_back(m.value());
+    auto pause = ctx.sleep(1ms);
+    static_cast<void>(co_await pause);
+  }
+
+  Journal* journal_;
+
+ public:
+  explicit Tally(Journal* journal) : journal_(journal) {}
+
+  static constexpr std::string_view kind = "tally";
+  static constexpr auto handles = goakt::handlers(&Tally::note);
+};
+
+// A sender that a drain moves.
+class Relay final : public goakt::Actor {
+  void pass(const Number& m, ReceiveContext& ctx) { ctx.tell(GrainId(Tally::kind, "1"), m); }
+
+ public:
+  static constexpr std::string_view kind = "relay";
+  static constexpr auto handles = goakt::handlers(&Relay::pass);
+};
+
 struct Beat {};
 
 // Tells the numbers below `count`, two in each millisecond.
@@ -107,6 +133,8 @@ goakt::TestPlugin sites(Journal& journal) {
   return [&journal](goakt::Plugin& plugin) {
     plugin.actor<Site>(Site::kind, {}, &journal);
     plugin.grain<Meter>({}, &journal);
+    plugin.grain<Tally>({}, &journal);
+    plugin.grain<Relay>();
   };
 }
 
@@ -192,6 +220,31 @@ TEST_CASE("tells to a grain arrive once and in order while a drain moves it") {
     cluster.advance(50ms);
     cluster.drain(0);
     expect_all_in_order(cluster, journal, kCount);
+  });
+}
+
+TEST_CASE("a sender that moves does not overtake its tells in the mailbox of a grain that moves") {
+  constexpr std::int64_t kCount = 3'000;
+  Journal journal;
+  goakt::with_seeds(5, {}, sites(journal), [&](TestCluster& cluster) {
+    INFO("seed ", cluster.seed());
+    journal.clear();
+    const GrainId relay(Relay::kind, "1");
+    const GrainId tally(Tally::kind, "1");
+    for (const GrainId& grain : {relay, tally}) {
+      cluster.node(0).ask(grain, goakt::ActivateGrain());
+      REQUIRE(cluster.node_of(grain) == 0U);
+    }
+    cluster.node(2).spawn<Sender>("sender", {}, goakt::Ref(relay), kCount);
+    const Numbers& handled = journal["tally"];
+    // As many again wait in the mailbox by then.
+    cluster.run_until([&] { return handled.size() >= 50; });
+    cluster.drain(0);
+    // Only a further number activates it again, so it was still sending.
+    cluster.run_until([&] { return cluster.node_of(relay).has_value(); });
+    cluster.drain(1);
+    cluster.run_until([&] { return std::ssize(handled) >= kCount; });
+    CHECK((handled == first_numbers(kCount)));
   });
 }
 

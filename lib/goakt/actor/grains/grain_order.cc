@@ -109,6 +109,13 @@ void Grains::await_leftovers(const GrainId& id, const Address& predecessor) {
                [this, id] { end_flush(id, Purpose::leftovers); }});
 }
 
+bool Grains::awaits_leftovers(const GrainId& id) {
+  Shard& shard = shard_of(id);
+  MutexLock lock(shard.mutex);
+  const auto queue = shard.queues.find(id);
+  return queue != shard.queues.end() && queue->second.predecessors != 0;
+}
+
 void Grains::follow_tells(const Address& grain, const std::set<std::string_view>& senders) {
   const auto id = GrainId::from_path(grain.qualified_name());
   if (!id || !system_.ports.grains) return;
@@ -188,25 +195,43 @@ void Grains::send_flush_after(Duration delay, std::shared_ptr<const Flush> flush
 
 bool Grains::awaits_tells(Cell& cell) {
   if (!system_.ports.grains || !system_.running()) return false;
+  const GrainId id = grain_id_of(cell);
   TellMark tells(cell);
-  if (tells.is_reached()) return false;
+  // If it left before its predecessor's leftovers are here, the rest of them would go straight to
+  // the next activation, ahead of those that this one passes on.
+  if (tells.is_reached() && !awaits_leftovers(id)) return false;
   const TimePoint began = system_.clock.now();
-  const auto step = [this, began, tells = std::move(tells)](Cell& grain) mutable {
+  const auto step = [this, id, began, tells = std::move(tells)](Cell& grain) mutable {
     const Duration waited = system_.clock.now() - began;
-    if (!system_.running() || waited >= kOwnTellsTimeout || tells.is_reached()) {
+    if (!system_.running() || waited >= kOwnTellsTimeout ||
+        (tells.is_reached() && !awaits_leftovers(id))) {
       end_stopped(grain);
       return true;
     }
-    if (waited < kOwnTellsPatience) return false;
-    const GrainId id = grain_id_of(grain);
-    Shard& shard = shard_of(id);
-    MutexLock lock(shard.mutex);
-    if (const auto queue = shard.queues.find(id); queue != shard.queues.end())
-      for (Waiting& waiting : queue->second.messages) waiting.hold.reset();
+    if (waited >= kOwnTellsPatience) let_senders_go(id);
     return false;
   };
   post(pid_of(cell), [step](Cell& grain) { poll_in_turn(grain, step); });
   return true;
+}
+
+void Grains::let_senders_go(const GrainId& id) {
+  Shard& shard = shard_of(id);
+  MutexLock lock(shard.mutex);
+  const auto queue = shard.queues.find(id);
+  if (queue == shard.queues.end()) return;
+  std::vector<Waiting>& messages = queue->second.messages;
+  for (Waiting& waiting : messages) waiting.hold.reset();
+  if (queue->second.is_flushing()) return;
+  // Senders on other nodes wait for these flushes.
+  std::vector<Message> flushes;
+  for (Waiting& waiting : messages) {
+    waiting.source = GrainSource::left_over;
+    if (!needs_activation(waiting.message)) flushes.push_back(std::move(waiting.message));
+  }
+  waiting_ -= std::erase_if(messages, [](const Waiting& one) { return !one.message; });
+  lock.unlock();
+  for (const Message& flush : flushes) answer_flush(flush);
 }
 
 void Grains::end_flush(const GrainId& id, Purpose purpose) {
@@ -216,6 +241,10 @@ void Grains::end_flush(const GrainId& id, Purpose purpose) {
   if (queue == shard.queues.end()) return;  // The system has stopped.
   if (purpose == Purpose::leftovers) {
     --queue->second.predecessors;
+    // A grain that is ending has not taken them into its mailbox.
+    std::ranges::stable_partition(queue->second.messages, [](const Waiting& one) {
+      return one.source == GrainSource::left_over;
+    });
   } else {
     queue->second.flushed_node.clear();
     // The tells that this flush has followed precede those that have waited for it.

@@ -242,11 +242,12 @@ Status Grains::route(const GrainId& id, Message message, GrainSource source, Ref
     const bool has_moved = trail != nullptr && (*trail)->host_port() != owner->address.host_port();
     // After the end of a flush, the messages that it has held still wait for the grain's turn.
     const bool is_flushing = has_queue && queue->second.is_flushing();
-    const bool must_wait =
-        RemoteAccess::held_grain(actor) &&
-        (is_flushing && message.is<FlushGrain>() ? is_held(id, queue->second, message, source)
-                                                 : source != GrainSource::left_over);
-    if (accepts_messages(actor) && !must_wait) {
+    const bool is_arriving = RemoteAccess::held_grain(actor).has_value();
+    const bool must_wait = is_arriving && (is_flushing && message.is<FlushGrain>()
+                                               ? is_held(id, queue->second, message, source)
+                                               : source != GrainSource::left_over);
+    // A grain that is ending still waits for the leftovers of its predecessor.
+    if (!must_wait && (accepts_messages(actor) || (is_arriving && !needs_activation(message)))) {
       lock.unlock();
       if (answer_flush(message)) return {};
       Status sent = deliver_early(actor, message);

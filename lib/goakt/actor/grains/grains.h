@@ -188,6 +188,10 @@ class Grains final : public GrainHooks {
   // Returns true if the next activation of a grain that has ended here has to wait for this node.
   bool has_leftovers(const GrainId& id);
   void await_leftovers(const GrainId& id, const Address& predecessor);
+  bool awaits_leftovers(const GrainId& id);
+  // For a grain that has stopped and is not released yet. Lets the senders of its waiting messages
+  // leave. These become leftovers, unless they are held.
+  void let_senders_go(const GrainId& id);
   // For a message that has reached the grain. Returns true if it is a flush that ends here.
   bool answer_flush(const Message& message) const;
   // Begins a flush if the last tells went to another node than that of `owner`, which is null for

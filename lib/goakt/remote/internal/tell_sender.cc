@@ -3,7 +3,9 @@
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/ports/directory.h"
 #include "goakt/base/errors.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/base/limits.h"
+#include "goakt/base/names.h"
 #include "goakt/remote/internal/response.h"
 #include "goakt/remote/wire/batch.h"
 #include "goakt/remote/wire/sentinel.h"
@@ -30,6 +32,8 @@ constexpr std::size_t kMaxBacklogBytes = 128 * 1024 * 1024;
 // Beyond this sum, only short backlogs grow. When the connection ends, its thread makes dead
 // letters of all their tells.
 constexpr std::uint64_t kMaxBacklogTells = 131'072;
+// The routes of relayed tells are forgotten after at least that many others.
+constexpr std::size_t kMaxRelayedRoutes = 8'192;
 
 // Bytes of a frame that the sender keeps while they are sent; see net::Bytes::own.
 struct SharedFrame {
@@ -87,24 +91,6 @@ void follow_tells(const RemoteAccess& runtime, const TellFrame& frame,
       senders[message.receiver].insert(message.sender);
   for (const auto& [receiver, its_senders] : senders)
     if (const auto address = Address::parse(receiver)) runtime.follow_tells(*address, its_senders);
-}
-
-// Also drops the receivers that the peer does not have from the cache of names.
-Status read_tell_response(const RemoteAccess& runtime, const Connector& peer,
-                          const TellFrame& frame, const Result<duplex::Message>& response,
-                          std::vector<std::uint32_t>* returned = nullptr) {
-  GOAKT_TRY(const std::string_view body, response_body(response, wire::kTellResponseType));
-  if (body.empty()) return {};
-  internalpb::RemoteTellResponse parsed;
-  if (!parsed.ParseFromArray(body.data(), static_cast<int>(body.size())))
-    return fail(ErrorCode::invalid_response);
-  if (const auto& directory = runtime.ports().directory)
-    for (const std::string& name : parsed.missing_actors()) directory->forget_name(name);
-  // The gateway of another datacenter passes on all tells, and keeps their order itself.
-  if (!parsed.missing_actors().empty() && peer.is_member())
-    follow_tells(runtime, frame, {parsed.missing_actors().begin(), parsed.missing_actors().end()});
-  if (returned != nullptr) returned->assign(parsed.returned().begin(), parsed.returned().end());
-  return {};
 }
 
 // Locks a mutex that is rarely held for more than a microsecond. Yields a few times before it
@@ -238,8 +224,8 @@ void TellSender::flush(ClientConnection& connection) {
 void TellSender::on_acknowledged(ClientConnection& connection, FramePtr frame,
                                  const Result<duplex::Message>& response) {
   std::vector<std::uint32_t> returned;
-  const Status accepted = read_tell_response(runtime_, *connector_, *frame, response,
-                                             connection.is_goaktd() ? &returned : nullptr);
+  const Status accepted =
+      read_response(*frame, response, connection.is_goaktd() ? &returned : nullptr);
   if (!accepted) dead_letter(*frame, accepted.error());
   if (!returned.empty()) take_back(*frame, returned);
   // Senders compete for the mutex, so it is usually taken only once.
@@ -257,6 +243,28 @@ void TellSender::on_acknowledged(ClientConnection& connection, FramePtr frame,
   frames_done_.notify_all();
   for (const std::string& receiver : resends) resend(connection, receiver);
   if (is_flush_due) flush(connection);
+}
+
+Status TellSender::read_response(const TellFrame& frame, const Result<duplex::Message>& response,
+                                 std::vector<std::uint32_t>* returned) {
+  GOAKT_TRY(const std::string_view body, response_body(response, wire::kTellResponseType));
+  if (body.empty()) return {};
+  internalpb::RemoteTellResponse parsed;
+  if (!parsed.ParseFromArray(body.data(), static_cast<int>(body.size())))
+    return fail(ErrorCode::invalid_response);
+  if (const auto& directory = runtime_.ports().directory)
+    for (const std::string& name : parsed.missing_actors()) directory->forget_name(name);
+  if (!parsed.missing_actors().empty()) {
+    const std::set<std::string_view> missing(parsed.missing_actors().begin(),
+                                             parsed.missing_actors().end());
+    // A gateway passes on nearly all tells, so these are followed only if their sender leaves.
+    if (connector_->is_member())
+      follow_tells(runtime_, frame, missing);
+    else
+      note_relayed(frame, missing);
+  }
+  if (returned != nullptr) returned->assign(parsed.returned().begin(), parsed.returned().end());
+  return {};
 }
 
 // -- backlogs
@@ -310,7 +318,7 @@ void TellSender::resend(ClientConnection& connection, const std::string& receive
 
 void TellSender::on_resent(ClientConnection& connection, const std::string& receiver,
                            const TellFrame& frame, const Result<duplex::Message>& response) {
-  const Status accepted = read_tell_response(runtime_, *connector_, frame, response);
+  const Status accepted = read_response(frame, response);
   if (!accepted) {
     dead_letter(frame, accepted.error());
     // The others must not arrive behind tells that take the next connection. If this one stays
@@ -430,15 +438,53 @@ bool TellSender::has_backlog_of(std::string_view sender) const {
       backlogs_, [&](const auto& entry) { return entry.second.has_sender(is_of_sender); });
 }
 
+void TellSender::note_relayed(const TellFrame& frame, const std::set<std::string_view>& missing) {
+  std::set<std::pair<std::string_view, std::string_view>> routes;
+  const wire::Batch batch = messages_of(frame);
+  for (const wire::RemoteMessage& message : batch.messages)
+    routes.emplace(message.sender, message.receiver);
+  const auto is_grain = [](std::string_view path) {
+    return path.starts_with(GrainId::kPathPrefix);
+  };
+  for (const auto& [sender, receiver] : routes) {
+    const std::string_view top = top_level_path(exact_name(sender));
+    const bool may_leave = is_grain(top) || (!top.empty() && !names::is_reserved(top));
+    const std::string_view grain = exact_name(receiver);
+    if (!may_leave || !is_grain(grain) || !missing.contains(grain)) continue;
+    MutexLock lock(mutex_);
+    if (!relayed_[std::string(top)].emplace(sender, receiver).second) continue;
+    if (++relayed_count_ < kMaxRelayedRoutes) continue;
+    relayed_count_ = 0;
+    // The oldest are freed without the lock.
+    const Routes oldest = std::exchange(older_relayed_, std::exchange(relayed_, {}));
+    lock.unlock();
+  }
+}
+
+void TellSender::follow_relayed(const std::string& sender) {
+  Routes::mapped_type routes;
+  {
+    MutexLock lock(mutex_);
+    if (auto recent = relayed_.extract(sender)) routes.merge(recent.mapped());
+    if (auto older = older_relayed_.extract(sender)) routes.merge(older.mapped());
+  }
+  for (const auto& [from, to] : routes)
+    if (const auto grain = Address::parse(to)) runtime_.follow_tells(*grain, {from});
+}
+
 std::function<bool()> TellSender::mark_tells(const std::string& sender) {
   MutexLock lock(mutex_);
   const std::uint64_t last = order_.pending_tell(TellOrder::slot_of_sender(sender));
-  if (last == 0 && !has_backlog_of(sender)) return nullptr;
+  const bool has_relayed = relayed_.contains(sender) || older_relayed_.contains(sender);
+  if (last == 0 && !has_backlog_of(sender) && !has_relayed) return nullptr;
   return [self = shared_from_this(), sender, last] {
     MutexLock later(self->mutex_);
     // A tell that is returned enters its backlog before it counts as finished.
-    return self->order_.tells() - self->order_.pending_tells() >= last &&
-           !self->has_backlog_of(sender);
+    if (self->order_.tells() - self->order_.pending_tells() < last || self->has_backlog_of(sender))
+      return false;
+    later.unlock();
+    self->follow_relayed(sender);
+    return true;
   };
 }
 

@@ -20,9 +20,11 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace goakt::remote {
@@ -74,6 +76,8 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
  private:
   using FramePtr = std::shared_ptr<TellFrame>;
   using Requests = std::vector<TellOrder::Request>;
+  // The addresses of sender and receiver, by the top_level_path() of the sender.
+  using Routes = std::map<std::string, std::set<std::pair<std::string, std::string>>, std::less<>>;
 
   // Returns true if a frame should be sent now. The caller must then bring about a flush().
   bool claim_flush() GOAKT_REQUIRES(mutex_);
@@ -89,6 +93,14 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
   void resend(ClientConnection& connection, const std::string& receiver);
   void on_resent(ClientConnection& connection, const std::string& receiver, const TellFrame& frame,
                  const Result<duplex::Message>& response);
+
+  // Also drops the receivers that the peer does not have from the cache of names.
+  Status read_response(const TellFrame& frame, const Result<duplex::Message>& response,
+                       std::vector<std::uint32_t>* returned = nullptr);
+  // For the tells of the frame to those of the `missing` receivers that are grains.
+  void note_relayed(const TellFrame& frame, const std::set<std::string_view>& missing);
+  // Keeps a sender that is leaving here until the peer has passed on its tells.
+  void follow_relayed(const std::string& sender);
 
   // Returns true if the backlogs leave room for a tell to that receiver.
   bool admits(std::string_view receiver, std::size_t bytes) const GOAKT_REQUIRES(mutex_);
@@ -131,6 +143,10 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
   std::size_t backlog_bytes_ GOAKT_GUARDED_BY(mutex_) = 0;
   std::uint64_t backlog_tells_ GOAKT_GUARDED_BY(mutex_) = 0;
   std::uint64_t last_backlog_ GOAKT_GUARDED_BY(mutex_) = 0;
+  // The recent tells that the peer, as the gateway of another datacenter, has had to pass on.
+  Routes relayed_ GOAKT_GUARDED_BY(mutex_);
+  Routes older_relayed_ GOAKT_GUARDED_BY(mutex_);
+  std::size_t relayed_count_ GOAKT_GUARDED_BY(mutex_) = 0;  // since `relayed_` was empty
   bool is_expiry_scheduled_ GOAKT_GUARDED_BY(mutex_) = false;
   // flush() is running or has been requested.
   bool is_flushing_ GOAKT_GUARDED_BY(mutex_) = false;
