@@ -32,7 +32,9 @@ class ReconcileLoop {
   // Its first step is due at once.
   void add(Input& input) {
     inputs_.push_back(&input);
-    wake(input, strand_->now());
+    // It may have been woken before, while the loop did not know it.
+    input.due = strand_->now();
+    wakeup_.set();
     if (inputs_.size() == 1) strand_->start(run());
   }
 
