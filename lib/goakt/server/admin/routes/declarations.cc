@@ -218,6 +218,8 @@ OrProblem<void> check_schedule_targets(const DeclarationsDocument& document,
   if (context.rules.is_forced || document.rules.schedules.empty()) return {};
   const cluster::ClusterView view = node.view();
   const auto wanted = declarations::wanted_actors(document.actors, view, context.is_clustered);
+  // The list is incomplete then, and the document is refused for that.
+  if (!wanted.beyond_limit.empty()) return {};
   std::vector<FieldError> errors;
   for (const auto& [reference, schedule] : document.rules.schedules) {
     const std::string& target = schedule.target;
