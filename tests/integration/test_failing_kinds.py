@@ -32,7 +32,7 @@ def of_application(node):
 
 
 def test_a_version_whose_handlers_all_throw_fails_the_check_until_it_succeeds(folder):
-    cluster = Cluster(folder, 3, *FLAGS)
+    cluster = Cluster(folder, 3, *FLAGS, "--remoting.insecure=true")
     cluster.seeds = cluster.gossip[:1]
     with cluster.start(0, "--cluster.app-version=1").ready() as old, cluster.start(1, "--cluster.app-version=2").ready() as new, \
             cluster.start(2, "--cluster.app-version=2").ready() as other:

@@ -87,24 +87,25 @@ def rolls_in_history(node):
     return [one for one in rows(node, "op", "list")[0] if one["type"] == "cluster.roll"]
 
 
+@pytest.mark.slow
 def test_a_roll_keeps_the_drain_of_an_operator_and_cancels_only_its_own(folder):
-    with RolledCluster(folder, 2) as cluster:
+    with RolledCluster(folder, 3) as cluster:
         cluster.launch_all()
         nodes = cluster.started
-        nodes[0].ctl("drain", "n1", "--reason", "bad disk", "-y")
+        nodes[0].ctl("drain", "n2", "--reason", "bad disk", "-y")
         roll = cluster.roll()
-        assert result_of(roll, 11) is None and "n1 is drained" in roll.errors()
-        nodes[0].ctl("uncordon", "n1")
+        assert result_of(roll, 11) is None and "n2 is drained" in roll.errors()
+        nodes[0].ctl("uncordon", "n2")
 
-        nodes[0].ctl("cordon", "n1", "--reason", "new disk")
-        assert result_of(cluster.roll(command="false {node}"), 1) == {"n1": "unfinished", "n0": "pending"}
-        assert states(nodes[0])["n1"] == "drained"
-        assert "a roll is unfinished at n1" in nodes[0].try_ctl("cluster", "check").stdout
+        nodes[0].ctl("cordon", "n2", "--reason", "new disk")
+        assert result_of(cluster.roll(command="false {node}"), 1) == {"n2": "unfinished", "n1": "pending", "n0": "pending"}
+        assert states(nodes[0])["n2"] == "drained"
+        assert "a roll is unfinished at n2" in nodes[0].try_ctl("cluster", "check").stdout
         [running] = rolls_in_history(nodes[0])
         assert request(nodes[1], "GET", f"/v1/operations/{running['id']}")[1]["phase"] == "stopped"
 
         nodes[0].ctl("cluster", "roll", "--cancel")
-        assert states(nodes[1]) == {"n0": "active", "n1": "cordoned"} and list(cordons(nodes[0])) == ["n1"]
+        assert states(nodes[1]) == {"n0": "active", "n1": "active", "n2": "cordoned"} and list(cordons(nodes[0])) == ["n2"]
         assert "a roll is unfinished" not in nodes[0].try_ctl("cluster", "check").stdout
         eventually("the history", lambda: request(nodes[1], "GET", f"/v1/operations/{running['id']}")[1].get("state") == "cancelled")
 

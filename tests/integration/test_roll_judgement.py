@@ -28,7 +28,7 @@ def assert_nothing_is_lost(traffic):
 
 
 @pytest.mark.parametrize("fault, text", [
-    ("throw", "the total is wrong"), pytest.param("start", "a setting is missing", marks=pytest.mark.long),
+    pytest.param("throw", "the total is wrong", marks=pytest.mark.slow), pytest.param("start", "a setting is missing", marks=pytest.mark.long),
     pytest.param("snapshot", "the format is unknown", marks=pytest.mark.long)])
 def test_a_broken_release_is_stopped_at_its_first_node_and_can_be_undone(folder, fault, text):
     with two_nodes(folder) as cluster:
@@ -106,7 +106,7 @@ def test_a_pod_with_a_worse_version_is_not_ready_until_it_is_the_last(folder):
     with two_nodes(folder) as cluster:
         cluster.environment = {"KUBERNETES_SERVICE_HOST": "127.0.0.1"}
         cluster.seeds = cluster.gossip[:1]
-        old = cluster.launch(0).ready()
+        old = cluster.launch(0, "--cluster.app-version=1").ready()
         new = cluster.launch(1, NEW, environment={"ROLLED_FAULT": "throw"}).ready()
         cluster.settled()
         with Traffic(cluster):

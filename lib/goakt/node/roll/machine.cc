@@ -166,14 +166,16 @@ class Transition {
       if (one.runs_goaktd && !one.is_ready)
         return {one.name + " is not ready", "see goaktctl members " + word};
     }
-    if (count_present() < roll_.members)
+    const bool is_exempt_down = !exempt.empty() && find_present(seen_, exempt) == nullptr;
+    if (count_present() + std::size_t{is_exempt_down} < roll_.members)
       return {"only " + std::to_string(count_present()) + " of " + std::to_string(roll_.members) +
               " members are present; if that is intended, use --members " +
               std::to_string(count_present())};
     // The drain decides whether enough members are active, and causes "cordoned" if it is forced.
     // Whether a broken kind is the fault of the new version is for the judgement to say.
     for (const CriticalFinding& finding : seen_.findings)
-      if (finding.check != "cordoned" && finding.check != "kind-broken" && !ignores(finding.check))
+      if (finding.check != "cordoned" && finding.check != "kind-broken" &&
+          !(is_exempt_down && finding.check == "failed") && !ignores(finding.check))
         return {"the check reports " + finding.check + ": " + finding.detail};
     return {};
   }
