@@ -4,7 +4,8 @@ import time
 import pytest
 
 from support import build
-from support.admin import request, status_of
+from support.admin import create_actor, request, status_of
+from support.api import grain_path
 from support.cluster import NO_SPREAD
 from support.rolls import COMMAND, RolledCluster, Traffic, result_of
 from support.waiting import eventually
@@ -49,6 +50,80 @@ def test_a_broken_release_is_stopped_at_its_first_node_and_can_be_undone(folder,
         cluster.restart_when_asked(undo, [1])
         assert result_of(undo, 15) == {"n1": "undone", "n0": "pending"}
         assert state_of(cluster.started[1]) == "active"
+
+
+def call(node, name):
+    return request(node, "POST", f"/v1/actors/{name}/ask", {"type": "google.protobuf.Int64Value", "message": 1})[0]
+
+
+def calls_of(node, name):
+    status, reply = request(node, "POST", f"/v1/actors/{name}/ask", {"type": "google.protobuf.Empty", "message": {}})
+    return status == 200 and reply["message"].get("calls")
+
+
+def names_on(node):
+    return [actor["name"] for actor in request(node, "GET", "/v1/actors?kind=rolled.fragile")[1]["items"]]
+
+
+def roll_to_verification(cluster, **environment):
+    """Gives n1 the actor `a` as its share, after one call. Returns the roll, whose verification is waiting for end_command()."""
+    cluster.launch_all()
+    old = cluster.started[0]
+    create_actor(old, {"name": "a", "kind": "rolled.fragile", "node": "n0"})
+    assert call(old, "a") == 200
+    roll = cluster.roll(f"--verify={COMMAND}")
+    cluster.restart_when_asked(roll, [1], NEW, environment=environment)
+    eventually("the verification", lambda: cluster.asked() == ["n1", "n1"])
+    cluster.commands += 1
+    eventually("the share", lambda: names_on(cluster.started[1]) == ["a"])
+    return roll
+
+
+@pytest.mark.slow
+def test_an_actor_that_fails_in_a_rejected_version_returns_with_its_state(folder):
+    with two_nodes(folder) as cluster:
+        roll = roll_to_verification(cluster, ROLLED_FAULT="throw")
+        old, new = cluster.started[0], cluster.started[1]
+        for name in "bcd":
+            create_actor(new, {"name": name, "kind": "rolled.fragile", "placement": None})
+        assert names_on(new) == ["a"]
+        assert call(old, "a") != 200
+        cluster.end_command(1)
+        assert result_of(roll, 11) == {"n1": "unfinished", "n0": "pending"} and "not taken back" not in roll.errors()
+        assert call(old, "a") == 200 and calls_of(old, "a") == 2
+
+
+@pytest.mark.long
+def test_the_supervisor_stops_an_actor_when_its_version_has_passed(folder):
+    with two_nodes(folder) as cluster:
+        roll = roll_to_verification(cluster, ROLLED_FAULT="throw")
+        assert call(cluster.started[0], "a") != 200
+        assert names_on(cluster.started[1]) == ["a"]
+        cluster.end_command()
+        eventually("the actor has stopped", lambda: names_on(cluster.started[1]) == [])
+        roll.kill()
+
+
+@pytest.mark.slow
+def test_a_version_that_has_stored_a_new_type_is_not_undone(folder):
+    def ask_new_node(type_name, **message):
+        status, reply = request(cluster.started[1], "POST", f"{grain_path('shop.cart/a')}/ask", {"type": f"shop.{type_name}", "message": message})
+        return status == 200 and reply["message"]
+
+    with RolledCluster(folder, 2, f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s", NO_SPREAD) as cluster:
+        cluster.seeds = cluster.gossip[:1]
+        for number in range(2):
+            cluster.launch(number, f"--plugin={build.plugin('shop_v1')}", "--cluster.app-version=1").ready()
+        cluster.settled()
+        roll = cluster.roll(f"--verify={COMMAND}", "--undo-exec=touch undone-{node}")
+        cluster.restart_when_asked(roll, [1], f"--plugin={build.plugin('shop_v2')}", NEW)
+        eventually("the verification", lambda: cluster.asked() == ["n1", "n1"])
+        eventually("a state of the new type", lambda: ask_new_node("SetLabel", label="x"))
+        cluster.end_command(1)
+        assert result_of(roll, 11) == {"n1": "unfinished", "n0": "pending"}
+        assert "not taken back: states of the new type shop.LabeledCart, for example of shop.cart/a" in roll.errors()
+        assert not (folder / "undone-n1").exists() and state_of(cluster.started[1]) == "active"
+        assert eventually("the new node serves the rest", lambda: ask_new_node("GetLabel")) == {"label": "x"}
 
 
 @pytest.mark.long(minutes=0.5)

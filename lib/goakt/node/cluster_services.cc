@@ -5,6 +5,7 @@
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/message/exposure.h"
 #include "goakt/actor/ports/move.h"
+#include "goakt/actor/ports/probation.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/quarantine/construction.h"
 #include "goakt/base/async/block_on.h"
@@ -33,6 +34,7 @@
 #include "goakt/cluster/placement/io/reconciler.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/records/records.h"
+#include "goakt/cluster/records/roll.h"
 #include "goakt/cluster/stored/stored_actors.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/cluster/topics/remote_topics.h"
@@ -547,6 +549,18 @@ cluster::PlacementDependencies ClusterServices::placement_dependencies() const {
 }
 
 void ClusterServices::open_placement_service() {
+  records_->follow([&system = system_, view = view_](const records::Snapshot& before,
+                                                     const records::Snapshot& after) {
+    if (after.changed_keys(records::kRolls.name, before).empty()) return;
+    const records::Roll roll = after.get(records::kRolls, records::Roll::kKey)
+                                   .value_or(records::Record<records::Roll>())
+                                   .value;
+    const cluster::ClusterView members = view->get();
+    std::uint64_t probation = 0;
+    for (const records::RolledNode& node : roll.nodes)
+      if (cluster::is_named(members.self(), node.name)) probation = probation_in(roll, node);
+    set_probation(system, probation);
+  });
   mover_ =
       std::make_unique<cluster::ActorMover>(system_, environment_.bulk, placement_dependencies());
   placement_->open(placement_dependencies(), *mover_);

@@ -37,14 +37,6 @@ std::vector<const MessageType*> storable_types(const Kinds& kinds) {
   return types;
 }
 
-std::vector<const google::protobuf::Descriptor*> storable_descriptors(const Kinds& kinds) {
-  std::vector<const google::protobuf::Descriptor*> descriptors;
-  for (const MessageType* const type : storable_types(kinds))
-    if (const auto* const descriptor = protobuf_descriptor_of(type))
-      descriptors.push_back(descriptor);
-  return descriptors;
-}
-
 std::set<std::string> handled_by(const Kind& kind, const Kinds& kinds) {
   std::set<std::string> handled;
   for (const MessageType* const type : kind.accepts)
@@ -122,6 +114,14 @@ Error refusal_of(const std::vector<storage::BreakingChange>& changes) {
 }
 
 }  // namespace
+
+std::vector<const google::protobuf::Descriptor*> storable_descriptors(const Kinds& kinds) {
+  std::vector<const google::protobuf::Descriptor*> descriptors;
+  for (const MessageType* const type : storable_types(kinds))
+    if (const auto* const descriptor = protobuf_descriptor_of(type))
+      descriptors.push_back(descriptor);
+  return descriptors;
+}
 
 Status TypeCheck::check(storage::Connection& database) const {
   GOAKT_TRY(const std::string stored, database.read_catalog());

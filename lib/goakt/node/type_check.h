@@ -13,6 +13,9 @@
 
 namespace goakt::node {
 
+// Returns the types that the application may write into the database.
+std::vector<const google::protobuf::Descriptor*> storable_descriptors(const Kinds& kinds);
+
 // Checks that the application's message types are compatible with the data in the database
 // (docs/develop/durable-state.md#changing-a-schema). A node must not use a database whose states it
 // would misread, or whose pending messages it has no handler for. Thread-safe; its functions block.

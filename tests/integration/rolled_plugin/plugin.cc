@@ -193,5 +193,6 @@ GOAKT_PLUGIN("rolled", plugin) {
   const auto resumes = std::make_shared<goakt::Supervisor>();
   resumes->any_error(goakt::Directive::resume);
   plugin.actor<Calls<true>>("rolled.faulty", {.long_lived = true, .supervisor = resumes});
+  plugin.actor<Calls<true>>("rolled.fragile", {.long_lived = true});
   plugin.actor<Calls<false>>("rolled.sound", {.long_lived = true, .supervisor = resumes});
 }

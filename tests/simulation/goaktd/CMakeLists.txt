@@ -133,6 +133,10 @@ goakt_planted_fault(stop-not-stored ${stored} "writer_->end(name)" "writer_->let
 goakt_planted_fault(checkpoint-not-renewed ${stored} "activity == saved_activity" "saved_activity != 0" --stored-late-checkpoints)
 goakt_planted_fault(snapshot-used-twice cluster/stored/stored_start.cc
   "children_from_outside(saved.descendants)" "tree_.state.reset(), children_from_outside(saved.descendants)" --stored-with-etcd)
+goakt_planted_fault(previous-snapshot-not-stored cluster/stored/stored_start.cc
+  "snapshots_in(*arrival)" "snapshots_in(Arrival())" --stored-in-rolls)
+goakt_planted_fault(crash-in-roll-unnoticed node/roll/machine.cc
+  "found.birthdate > one.birthdate" "false" --stored-in-rolls)
 goakt_planted_fault(actors-started-from-copy node/internal/record_journals.cc
   "client.fitness() == storage::Fitness::copy" "client.is_standby()" --stored-in-copy)
 goakt_planted_fault(actors-not-adopted node/operations/datacenter_promotion.cc

@@ -2,6 +2,7 @@
 
 #include "goakt/goakt.h"
 #include "goakt/plugin/plugin.h"
+#include "tests/simulation/goaktd/operation.h"
 #include "tests/simulation/goaktd/os/network.h"
 #include "tests/simulation/goaktd/scenarios.h"
 
@@ -10,10 +11,13 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace sim::goaktd {
@@ -272,6 +276,84 @@ void copy_of_database(Deployment& cluster) {
   expect_sums({&node}, sums);
 }
 
+// Plays goaktctl, which crashes up to three times, and returns the state in which the roll ends.
+// `updated` gets the nodes that run the new version.
+std::string run_roll(const Nodes& nodes, const std::string& id, std::set<Node*>& updated,
+                     const std::function<void(Node&)>& on_watch) {
+  int crashes = 0;
+  bool is_first = true;
+  std::uint64_t turn = 0, revision = 0;
+  const auto has_crashed = [&] {
+    if (crashes == 3 || os::random().below(20) != 0) return false;
+    note("the client of the roll crashes");
+    os::sleep(20s);  // until its pipeline runs again
+    ++crashes;
+    turn = 0;
+    return is_first = true;
+  };
+  for (const TimePoint limit = os::now() + 5min; os::now() < limit; os::sleep(300ms)) {
+    goakt::Json input;
+    input.set("run", id + std::to_string(crashes)).set("first", is_first).set("takeOver", true);
+    input.set("reportedTurn", turn).set("revision", revision).set("undo", true);
+    const Reply step = pick(nodes)->post("/v1/cluster/roll/step", input);
+    if (step.status != 200) continue;
+    if (step.body.find("refusal") != nullptr) violation("a step was refused: " + step.text());
+    std::string state = step.body.text("state");
+    if (state == "stopped") violation("the roll has stopped: " + step.text());
+    if (state == "finished" || state == "undone") return state;
+    is_first = false;
+    revision = step.body.count("revision").value();
+    Node& node = **std::ranges::find(nodes, step.body.text("node"), &Node::name);
+    if (state == "watching") on_watch(node);
+    if (has_crashed() || turn == step.body.count("turn")) continue;
+    turn = step.body.count("turn").value();
+    if (state == "draining" || state == "taking-back") {
+      Operation(node, "/v1/nodes/self/drain").expect_success();
+    } else if (state == "running") {
+      node.stop();
+      node.start({"--cluster.app-version=2"});
+      updated.insert(&node);
+    } else if (state == "undoing") {
+      node.stop();
+      node.start();
+      updated.erase(&node);
+    }
+    has_crashed();
+  }
+  violation("the roll has not ended");
+}
+
+// In the first roll, the updated node crashes with its share.
+void rolls(Deployment& cluster) {
+  const Nodes& nodes = cluster.nodes();
+  const Condition unhealthy = [&] { return cluster.unhealthy(nodes); };
+  Sums sums;
+  for (const std::string name : {"a1", "a2", "a3", "g1", "g2"}) {
+    spawn(nodes, name, sums);
+    spawn(nodes, "kid", sums, name);
+  }
+  add_to_all(nodes, sums);
+  std::set<Node*> updated;
+  bool has_crashed = false;
+  const auto crash_once = [&](Node& node) {
+    if (std::exchange(has_crashed, true)) return;
+    os::sleep(1s);
+    if (other_sums(without(nodes, node), sums).empty()) violation(node.name() + " has no share");
+    node.kill();
+    node.start({"--cluster.app-version=2"});
+    within(120s, "the share has its previous state", [&] { return other_sums(nodes, sums); });
+    within(120s, "the cluster is healthy", unhealthy);
+  };
+  if (run_roll(nodes, "bad", updated, crash_once) != "undone" || !updated.empty())
+    violation("the version that has crashed was not rolled back");
+  within(60s, "the cluster is healthy", unhealthy);
+  add_to_all(nodes, sums);
+  if (run_roll(nodes, "good", updated, [](Node&) {}) != "finished" ||
+      updated.size() != nodes.size())
+    violation("the good version was not rolled out");
+  expect_sums(nodes, sums);
+}
+
 }  // namespace lasting
 
 void register_stored_kinds(goakt::Plugin& plugin) {
@@ -286,6 +368,7 @@ std::vector<Scenario> stored_scenarios() {
           {"stored-in-datacenters", {.topology = Topology::datacenters}, lasting::restarts},
           {"stored-late-checkpoints", {.topology = Topology::etcd}, lasting::late_checkpoints},
           {"stored-after-promotion", {.topology = Topology::datacenters}, lasting::promotion},
+          {"stored-in-rolls", {.topology = Topology::one_url}, lasting::rolls},
           {"stored-in-copy", {.topology = Topology::one_url}, lasting::copy_of_database}};
 }
 

@@ -12,6 +12,7 @@
 #include <random>
 #include <set>
 #include <string>
+#include <vector>
 
 namespace node_roll_test {
 
@@ -154,6 +155,43 @@ TEST_CASE("roll: it waits less than a second for an empty node") {
   const WallTime restarted = world.seen.now;
   world.step_until(RollState::checking);
   CHECK((world.seen.now - restarted < 1s));
+}
+
+TEST_CASE("roll: an updated node is unproven until its verdict, and again after a rejection") {
+  World world(3);
+  const auto probation = [&] { return probation_in(world.record, world.record.nodes.front()); };
+  world.step_until(RollState::draining);
+  CHECK(probation() == 0);
+  world.step_until(RollState::watching);
+  CHECK(probation() == 1);
+  CHECK((unproven_nodes(world.record) == std::vector<std::string>{"n2"}));
+  world.step_until(RollState::draining);
+  CHECK(probation() == 2);
+  CHECK(unproven_nodes(world.record).empty());
+  world.restart("n2");
+  world.step_until(RollState::stopped);
+  CHECK(probation() == 2);
+  CHECK((unproven_nodes(world.record) == std::vector<std::string>{"n2"}));
+  world.apply(roll::cancel(world.record, world.seen));
+  CHECK(probation() == 0);
+}
+
+TEST_CASE("roll: it undoes nothing if the old version cannot read all, and names that rest") {
+  World world(3);
+  world.input.undoes = true;
+  world.step_until(RollState::watching);
+  world.restart("n2");
+  world.step_until(RollState::taking_back);
+  SUBCASE("a move back has failed") {
+    world.input.report = {"drain-failed", "the rest"};
+  }
+  SUBCASE("it is stored") {
+    world.seen.stored_rest = {"the rest"};
+  }
+  world.step_until(RollState::stopped);
+  CHECK(world.record.failure.detail.ends_with("; not taken back: the rest"));
+  CHECK(world.updated.contains("n2"));
+  CHECK(world.member("n2").state == "active");
 }
 
 roll::Totals totals(std::uint64_t all, std::uint64_t failed) {

@@ -335,6 +335,10 @@ class MoveHooks : public Feature {
   virtual bool take_notice(Cell& cell, Envelope* notice) = 0;
   // Returns a handle for Terminated::moved_to, or an empty one if the watch cannot follow.
   virtual Pid find_moved(Cell& watcher, std::string_view address) = 0;
+  // The actor has failed, and does not resume. Returns true if the feature has taken over, and
+  // calls `supervise` in a later turn unless the actor moves away. An empty function cannot wait.
+  virtual bool on_failed(Cell& cell, std::string_view reason,
+                         std::function<void(Cell&)> supervise) = 0;
 
   // Returns what a child that is about to start has brought along, or null. Costs one load unless
   // descendants of an actor that has moved are waiting.

@@ -11,6 +11,7 @@
 #include "goakt/base/errors.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 // Supervision. When a handler fails, its turn suspends the actor at once and reports to the parent,
@@ -130,6 +131,28 @@ void apply_directive(Cell& parent, FailureReport& report) {
   }
 }
 
+void report_to_parent(const Cell& cell, FailureReport report) {
+  post(pid_of(*cell.parent),
+       [report = std::move(report)](Cell& parent) mutable { apply_directive(parent, report); });
+}
+
+// Returns true if a tree on probation has postponed `supervise`; see MoveHooks::on_failed().
+bool is_postponed(Cell& cell, std::string_view reason, std::function<void(Cell&)> supervise) {
+  MoveHooks* const moves = cell.system->hooks.moves.get();
+  return moves != nullptr && moves->on_failed(cell, reason, std::move(supervise));
+}
+
+// The same for a report that neither restarts the actor nor carries its message.
+bool is_postponed(Cell& cell, const std::string& reason, const FailureReport& report) {
+  return is_postponed(
+      cell, reason,
+      [reason, directive = report.directive, strategy = report.strategy,
+       exhausted = report.exhausted](Cell& later) {
+        suspend(later, reason);
+        report_to_parent(later, {pid_of(later), directive, strategy, exhausted, {}, reason, {}});
+      });
+}
+
 }  // namespace
 
 void count_failure(const Cell& cell, FailureLog::Cause cause, const Error& error,
@@ -168,6 +191,7 @@ void actor_failed(Cell& cell, Error error, const Envelope* message, Restart rest
   std::string reason = error.message();
   if (!directive || cell.parent == nullptr) {
     cell.system->log_failure(cell, "receive", error);
+    if (is_postponed(cell, reason, [reason](Cell& later) { suspend(later, reason); })) return;
     return suspend(cell, reason);
   }
   if (*directive == Directive::resume) {
@@ -184,6 +208,8 @@ void actor_failed(Cell& cell, Error error, const Envelope* message, Restart rest
                " restarts within " + std::to_string(retry_window(supervisor) / 1ms) +
                " ms: " + reason;
   }
+  const bool can_wait = *directive == Directive::stop || report.exhausted;
+  if (can_wait ? is_postponed(cell, reason, report) : is_postponed(cell, reason, nullptr)) return;
   if (*directive == Directive::restart && !report.exhausted) {
     FailureLog& log = cell.kind->failure_log;
     log.add_restart();
@@ -201,8 +227,7 @@ void actor_failed(Cell& cell, Error error, const Envelope* message, Restart rest
     message->type->copy_construct(reserve_value(*copy, *message->type), message->value());
     report.message = Message(copy);
   }
-  post(pid_of(*cell.parent),
-       [report = std::move(report)](Cell& parent) mutable { apply_directive(parent, report); });
+  report_to_parent(cell, std::move(report));
 }
 
 std::string failure_place(const Cell& cell, const Envelope& message) {

@@ -6,6 +6,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/ports/belongings.h"
 #include "goakt/actor/ports/departure.h"
+#include "goakt/actor/ports/probation.h"
 #include "goakt/actor/ports/tree_inventory.h"
 #include "goakt/base/mutex.h"
 
@@ -116,10 +117,8 @@ class CheckpointWalk : public std::enable_shared_from_this<CheckpointWalk> {
 namespace goakt {
 
 Duration checkpoint_interval_of(const Pid& actor) {
-  const internal::Cell& cell = *internal::PidAccess::cell(actor);
-  const internal::CellExtension* const x = internal::extension_or_null(cell);
-  if (x != nullptr && x->flow) return Duration::zero();
-  return cell.kind->state.checkpoint_interval;
+  if (!may_return_to_snapshot(actor)) return Duration::zero();
+  return internal::PidAccess::cell(actor)->kind->state.checkpoint_interval;
 }
 
 std::uint64_t activity_of_tree(const Pid& actor) {

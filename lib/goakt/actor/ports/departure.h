@@ -6,6 +6,7 @@
 #include "goakt/actor/ports/arrived_trees.h"
 #include "goakt/actor/ports/forwarders.h"
 #include "goakt/actor/ports/move.h"
+#include "goakt/actor/ports/previous_snapshots.h"
 #include "goakt/actor/ports/sent_tells.h"
 #include "goakt/base/async/completion.h"
 #include "goakt/base/mutex.h"
@@ -143,6 +144,11 @@ class Moves final : public MoveHooks {
   bool take_notice(Cell& cell, Envelope* notice) override;
   Pid find_moved(Cell& watcher, std::string_view address) override;
 
+  bool on_failed(Cell& cell, std::string_view reason,
+                 std::function<void(Cell&)> supervise) override {
+    return previous.on_failed(cell, reason, std::move(supervise));
+  }
+
   // Null unless the node is a member of a cluster.
   std::shared_ptr<const MoveServices> services() const {
     MutexLock lock(mutex_);
@@ -157,6 +163,7 @@ class Moves final : public MoveHooks {
   Forwarders forwarders;
   ArrivedTrees arrived;
   SentTells sent_tells;
+  PreviousSnapshots previous;
 
  private:
   std::shared_ptr<const Arrival> find_arrival(const Cell& child) const override {

@@ -449,6 +449,7 @@ Status Moves::restore(Cell& cell, const Arrival& arrival) {
 
 void Moves::on_arrived(Cell& cell, const Arrival& arrival) {
   const Departure* const departure = departure_of(cell);
+  if (departure == nullptr && is_top_level(cell)) previous.on_arrived(cell, arrival);
   if (departure == nullptr) return arrived.on_started(cell, arrival);
   // The streams that PostStart has begun have ended with post_stop.
   if (departure->had_streams && !has_post_start(cell)) send_post_start(cell);

@@ -61,11 +61,15 @@ Result<Belongings> save_actor(Cell& cell, const std::string& path, const TreeMov
     losses.push_back({path, Loss::Kind::state, std::move(reason)});
   };
   const UnreadSnapshot* const unread = unread_snapshot_of(cell);
+  PreviousSnapshots::WayBack way_back = moves_of(*cell.system).previous.way_back_of(cell);
   if (is_unstarted(cell)) {
     departure.snapshot = extension_of(cell).start->after_move->snapshot;
     if (departure.has_state) lose("it saves no snapshot");
   } else if (unread != nullptr) {
     departure.snapshot = unread->snapshot;
+  } else if (way_back.snapshot) {
+    departure.snapshot = std::move(way_back.snapshot);
+    departure.has_state = false;
   } else if (has_failed(cell)) {
     departure.snapshot.reset();
     departure.has_state = !is_stateless(cell);
@@ -88,6 +92,7 @@ Result<Belongings> save_actor(Cell& cell, const std::string& path, const TreeMov
                 });
   Belongings belongings = pack_belongings(cell);
   if (unread != nullptr) belongings.suspension = unread->suspension;
+  if (way_back.is_held) belongings.suspension.clear();
   return belongings;
 }
 

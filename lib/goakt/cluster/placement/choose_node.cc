@@ -337,6 +337,8 @@ class NodeChooser {
     prefer("the node is overloaded", [](const Host& host) { return !host.status.is_overloaded; });
     prefer("it is moving to another node",
            [&](const Host& host) { return is_named(host, actor_.destination.text()); });
+    prefer("a roll has not accepted the node's version",
+           [&](const Host& host) { return !is_unproven(host, rules_); });
     const bool has_outdated = (!actor_.is_grain || actor_.is_eager) && prefer_newest();
 
     const bool by_hash = options_.by_hash || strategy == Strategy::hash;

@@ -116,11 +116,12 @@ struct NodeChoice {
 // 3. Hosts on which the actor has not failed are preferred. If some of them are in a zone that the
 //    policy prefers, the others are not eligible.
 // 4. Then, in this order: the host of the pin, hosts that keep the state in a live move, hosts that
-//    are not overloaded, the destination of a grain, and hosts whose version is not outdated,
-//    because a rolling update would move the actor again. Grains that are not eager ignore the
-//    versions of the hosts. Otherwise a single canary would get all of them, and with them the
-//    whole load of the cluster. If the policy spreads the kind over zones, one zone is left: that
-//    of the actor's node, or else that of `zone_turn` or of the hash of its name.
+//    are not overloaded, the destination of a grain, hosts that are not is_unproven(), and hosts
+//    whose version is not outdated, because a rolling update would move the actor again. Grains
+//    that are not eager ignore the versions of the hosts. Otherwise a single canary would get all
+//    of them, and with them the whole load of the cluster. If the policy spreads the kind over
+//    zones, one zone is left: that of the actor's node, or else that of `zone_turn` or of the hash
+//    of its name.
 // 5. The lowest load for the weight wins, and among equals the oldest host. With the strategy
 //    `hash`, the highest hash of the actor's name and the host's id wins (rendezvous hashing), so a
 //    host that comes or goes changes the choice only for the names that it wins.

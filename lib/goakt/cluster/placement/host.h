@@ -89,6 +89,12 @@ inline bool is_named(const Member& member, std::string_view node) {
          (node == member.id.text() || node == member.name || node == member.node.name);
 }
 
+// Returns true if a roll has updated the member, and gives it only a share of the work.
+inline bool is_unproven(const Member& member, const PlacementRules& rules) {
+  return std::ranges::any_of(rules.unproven,
+                             [&](const std::string& node) { return is_named(member, node); });
+}
+
 // Returns false if the rules prefer other zones than that of the member.
 inline bool is_in_preferred_zone(const Member& member, const ZoneRules& zones) {
   return zones.prefer.empty() || std::ranges::count(zones.prefer, member.node.zone) != 0;

@@ -3,6 +3,7 @@
 #include "goakt/base/formats/timestamp.h"
 #include "goakt/base/formats/type_names.h"
 #include "goakt/base/random.h"
+#include "goakt/cluster/records/roll.h"
 #include "goakt/cluster/records/rule_kinds.h"
 #include "goakt/cluster/records/snapshot.h"
 
@@ -144,6 +145,10 @@ void PlacementRules::follow(const records::Snapshot& before, const records::Snap
   });
   const auto claim = after.get(kRebalanceClaims, kOnlyRecord);
   rebalance = claim ? claim->value : RebalanceClaim();
+  if (!after.changed_keys(records::kRolls.name, before).empty()) {
+    const auto roll = after.get(records::kRolls, records::Roll::kKey);
+    unproven = roll ? records::unproven_nodes(roll->value) : std::vector<std::string>();
+  }
   revision = changes_counted(after, kRuleChanges) + changes_counted(after, kCordonChanges);
 }
 

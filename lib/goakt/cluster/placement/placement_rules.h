@@ -176,6 +176,8 @@ struct GOAKT_INTERNAL_API PlacementRules {
   SharedMap<ScheduleRule> schedules = {};
   // By scoped name. Setting a rule settles its conflict, even if the rule stays as it is.
   SharedMap<Conflict> conflicts = {};
+  // The result of records::unproven_nodes(). It is not a rule.
+  std::vector<std::string> unproven = {};
 
   void set_policy(const std::string& kind, PlacementPolicy policy) {
     policies[kind] = std::move(policy);

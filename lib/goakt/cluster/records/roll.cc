@@ -27,6 +27,11 @@ static void record_fields(Is<Attempts> auto& attempts, auto field) {
   field(2, attempts.failed);
 }
 
+static void record_fields(Is<OldStore> auto& store, auto field) {
+  field(1, store.types);
+  field(2, store.last_event);
+}
+
 static void record_fields(Is<KindTrial> auto& trial, auto field) {
   field(1, trial.old_mark);
   field(2, trial.new_mark);
@@ -53,9 +58,31 @@ static void record_fields(Is<Roll> auto& roll, auto field) {
   field(16, roll.rejection);
   field(17, roll.rest);
   field(18, roll.failure);
+  field(19, roll.passed);
+  field(20, roll.old_store);
 }
 
 const Kind<Roll> kRolls = kind_of<Roll>("roll");
+
+std::uint64_t probation_in(const Roll& roll, const RolledNode& node) {
+  if (!roll.is_unfinished() || node.progress == NodeProgress::pending ||
+      node.progress == NodeProgress::undone)
+    return 0;
+  // The nodes that are done get the work of each drain, which the next verdict judges.
+  const bool awaits_verdict = roll.state < RollState::paused || !roll.rejection.empty() ||
+                              node.progress == NodeProgress::commanded ||
+                              node.progress == NodeProgress::restarted;
+  if (!awaits_verdict) return 0;
+  return roll.passed + 1;
+}
+
+std::vector<std::string> unproven_nodes(const Roll& roll) {
+  std::vector<std::string> names;
+  if (roll.rejection.empty() && roll.passed != 0) return names;
+  for (const RolledNode& node : roll.nodes)
+    if (probation_in(roll, node) != 0) names.push_back(node.name);
+  return names;
+}
 
 std::string_view to_string(RollState state) {
   constexpr std::array<std::string_view, 18> kNames{

@@ -95,6 +95,15 @@ struct KindTrial {
   bool operator==(const KindTrial&) const = default;
 };
 
+// The database at the beginning of a roll.
+struct OldStore {
+  // Digests of the names of the types that the old version can store.
+  std::vector<std::uint32_t> types = {};
+  std::int64_t last_event = 0;
+
+  bool operator==(const OldStore&) const = default;
+};
+
 // The latest rolling restart of a cluster.
 struct Roll {
   // There is at most one, under this key.
@@ -133,6 +142,9 @@ struct Roll {
   std::vector<std::string> rest = {};
   // Why it is stopped.
   RollFailure failure = {};
+  // How many nodes have passed their watch, even if they have been undone since.
+  std::uint32_t passed = 0;
+  OldStore old_store = {};
 
   bool is_unfinished() const { return state != RollState::none && state < RollState::finished; }
 
@@ -140,5 +152,11 @@ struct Roll {
 };
 
 GOAKT_INTERNAL_API extern const Kind<Roll> kRolls;
+
+// Returns 0 unless a verdict on the version of that node is outstanding, or has rejected it. The
+// number changes with each verdict that lets the roll go on.
+GOAKT_INTERNAL_API std::uint64_t probation_in(const Roll& roll, const RolledNode& node);
+// Returns the names of the updated nodes until the first of them has passed, and after a rejection.
+GOAKT_INTERNAL_API std::vector<std::string> unproven_nodes(const Roll& roll);
 
 }  // namespace goakt::records

@@ -3,6 +3,7 @@
 #include "goakt/actor/ports/checkpoint.h"
 #include "goakt/actor/ports/local_actors.h"
 #include "goakt/actor/ports/prepared_spawn.h"
+#include "goakt/actor/ports/probation.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/ports/tree_inventory.h"
 #include "goakt/base/errors.h"
@@ -17,6 +18,7 @@
 #include "goakt/remote/wire/stored_tree.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 namespace goakt::cluster {
@@ -51,6 +53,17 @@ std::map<std::string, Descendant> children_from_outside(const std::vector<Descen
   return children;
 }
 
+// Returns the snapshots of an arrival as the state of a row, or nothing if there are none.
+std::optional<std::string> snapshots_in(const Arrival& arrival) {
+  SavedTree tree{arrival.snapshot};
+  for (const Descendant& one : arrival.descendants)
+    if (one.snapshot) tree.descendants.push_back({one.path, one.kind, one.options, one.snapshot});
+  if (!tree.snapshot && tree.descendants.empty()) return std::nullopt;
+  std::string state = wire::encode_tree(tree);
+  if (state.size() > StoredActors::kMaxStateBytes) return std::nullopt;
+  return state;
+}
+
 NodeSession process_of_member(const Member& member) {
   return {member.address(), member.birthdate.time_since_epoch().count()};
 }
@@ -76,6 +89,12 @@ class StoredActors::Start final : public internal::StoredStart,
     keep_checkpoint();
     // It may have started during this outage, so that its row has snapshots which nobody has used.
     tree_.is_unread = interval_ == Duration::zero() && !stored_.deps_.health();
+    const std::uint64_t probation = probation_of(*stored_.deps_.system);
+    if (probation == 0 || tree_.is_unread || !may_return_to_snapshot(actor)) return;
+    if (std::optional<std::string> previous = snapshots_in(*arrival)) {
+      tree_.state = std::move(previous);
+      probation_ = probation;
+    }
   }
 
   void on_claimed() override {
@@ -144,6 +163,24 @@ class StoredActors::Start final : public internal::StoredStart,
     stored.strand_->reply<StoredTable::Row>(done, std::move(row));
   }
 
+  // Until the verdict, the row keeps the snapshots with which the tree has arrived.
+  static coro::Task<> await_verdict(StoredActors& stored, Pid actor, std::string name,
+                                    std::uint64_t probation, Duration interval) {
+    constexpr std::chrono::milliseconds kVerdictInterval{250};
+    stored.writer_->commit(name, [](const Status&) {});
+    do {
+      co_await stored.strand_->sleep(kVerdictInterval);
+      const RowWriter::Tree* const tree = stored.writer_->find(name);
+      if (stored.is_saving_ || tree == nullptr || tree->actor != actor) co_return;
+    } while (probation_of(*stored.deps_.system) == probation);
+    if (interval > Duration::zero()) {
+      stored.strand_->start(stored.keep_checkpoints(actor, name, interval));
+    } else {
+      stored.writer_->find(name)->state.emplace();
+      stored.writer_->touch(name);
+    }
+  }
+
   bool is_offered() const { return former_ && former_->address.incarnation() == kOffered; }
 
   // A checkpoint stays until the next one, but the snapshots of a planned stop are used once.
@@ -196,7 +233,9 @@ class StoredActors::Start final : public internal::StoredStart,
       if (tree_.hold.use_count() != 0 && !actor.is_running() && !actor.is_suspended()) return;
       stored_.writer_->add(name_, std::move(tree_), token_,
                            has_moved_ || former_.has_value() || token_ != 0);
-      if (interval_ > Duration::zero())
+      if (probation_ != 0)
+        stored_.strand_->start(await_verdict(stored_, actor, name_, probation_, interval_));
+      else if (interval_ > Duration::zero())
         stored_.strand_->start(stored_.keep_checkpoints(actor, name_, interval_));
     });
     if (!has_row_) return;
@@ -211,6 +250,8 @@ class StoredActors::Start final : public internal::StoredStart,
   const bool is_wanted_;
   const bool has_row_;
   bool has_moved_ = false;
+  // Not 0 if the row gets the snapshots of the arrival.
+  std::uint64_t probation_ = 0;
   RowWriter::Tree tree_;
   // The record of an actor that must run, which the claim has replaced.
   std::optional<ActorRecord> former_;

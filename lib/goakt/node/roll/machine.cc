@@ -267,7 +267,8 @@ class Transition {
                                         .members = static_cast<std::uint32_t>(count_present()),
                                         .id = in_.id,
                                         .by = in_.by,
-                                        .started = seen_.now});
+                                        .started = seen_.now,
+                                        .old_store = seen_.store});
     add_members();
     if (roll_.nodes.empty())
       step_.refusal = {"unsupported", "no member runs goaktd"};
@@ -512,6 +513,7 @@ class Transition {
 
   void complete_node() {
     node().progress = NodeProgress::done;
+    ++roll_.passed;
     const auto done = std::ranges::count(roll_.nodes, NodeProgress::done, &RolledNode::progress);
     if (std::cmp_equal(done, in_.canaries) && std::cmp_less(done, roll_.nodes.size()))
       return enter(RollState::paused);
@@ -558,6 +560,7 @@ class Transition {
     const auto out = static_cast<std::size_t>(std::ranges::count_if(roll_.nodes, is_out));
     if (loaded != roll_.nodes.end() && !old_members().empty() && out < roll_.nodes.size() / 2)
       return take_back(*loaded);
+    if (!seen_.stored_rest.empty()) keep_stored_rest();
     if (!in_.undoes || !roll_.rest.empty()) return stop_rejected();
 
     auto next = std::ranges::find_if(
@@ -567,6 +570,13 @@ class Transition {
     if (has_work_to_take_back(*next)) return take_back(*next);
     roll_.node = next->name;
     run_command(RollState::undoing);
+  }
+
+  // Only the updated nodes can serve it. They get no other work, because they are unproven.
+  void keep_stored_rest() {
+    roll_.rest.insert(roll_.rest.end(), seen_.stored_rest.begin(), seen_.stored_rest.end());
+    step_.releases = held_nodes(roll_, seen_);
+    for (RolledNode& one : roll_.nodes) one.is_held = false;
   }
 
   void stop_rejected() {

@@ -45,6 +45,10 @@ struct Observation {
   // Needed only if needs_findings().
   std::vector<CriticalFinding> findings = {};
   bool are_partitions_moving = false;
+  // Needed only to begin a roll.
+  records::OldStore store = {};
+  // What the old version cannot read. Needed only in the state rejecting.
+  std::vector<std::string> stored_rest = {};
 };
 
 // What a client says with each step.

@@ -60,6 +60,19 @@ TEST_CASE_FIXTURE(Fleet, "each rule for the choice of a node overrides the later
   CHECK(choose(options) == "no target has the kind cart and the role gpu");
 }
 
+TEST_CASE_FIXTURE(Fleet, "an unproven host gets only what is sent to it or needs it") {
+  for (Host& host : hosts) host.status.app_version = host.id == "a" ? "2" : "1";
+  rules.unproven = {"a"};
+  CHECK(choose() == "b");
+  actor.is_grain = true;
+  CHECK(choose() == "b");
+  actor.destination = "a";
+  CHECK(choose() == "a");
+  actor = {.name = "x", .kind = "wishlist"};
+  hosts[0].kinds.emplace_back("wishlist");
+  CHECK(choose() == "a");
+}
+
 TEST_CASE_FIXTURE(Fleet, "a grain avoids impaired hosts while there are others, at any version") {
   hosts.resize(3);
   actor.is_grain = true;

@@ -7,6 +7,7 @@
 #include "goakt/node/roll/as_operation.h"
 #include "goakt/node/roll/machine.h"
 #include "goakt/node/roll/readiness_gate.h"
+#include "goakt/node/roll/stored_rest.h"
 #include "goakt/server/admin/resources/needs.h"
 #include "goakt/server/admin/routes/rolled_cluster.h"
 #include "goakt/server/admin/routes/routes.h"
@@ -124,6 +125,16 @@ roll::Input read_roll_input(Fields& fields, const Request& request) {
           .undoes = flag("undo")};
 }
 
+Status observe_store(roll::Observation& seen, const Roll& roll, const roll::Input& input,
+                     const operations::LocalNode& node) {
+  if (roll.state == roll::RollState::rejecting) {
+    GOAKT_TRY(seen.stored_rest, roll::find_stored_rest(node, roll.old_store));
+  } else if (input.is_first && !roll.is_unfinished()) {
+    GOAKT_TRY(seen.store, roll::describe_store(node));
+  }
+  return {};
+}
+
 Prepared step_roll(const RolledCluster& cluster) {
   const auto body = Json::parse(cluster.request.body, Json::Duplicates::refuse);
   if (!body) return problem(body.error());
@@ -137,8 +148,10 @@ Prepared step_roll(const RolledCluster& cluster) {
   // A restarted node has only its own copy until it has found the other members.
   if (std::cmp_less(before->revision, known))
     return problem(Problem::cluster_unavailable, "this node has an old copy of the roll");
-  const auto seen = cluster.observe(before->value.state);
+  auto seen = cluster.observe(before->value.state);
   if (!seen) return problem(seen.error());
+  if (const Status read = observe_store(*seen, before->value, input, cluster.node); !read)
+    return problem(Problem::cluster_unavailable, read.error().message());
   const roll::Step step = roll::advance(before->value, *seen, input);
   return PlannedChange{"roll.step", "cluster", "would take a step of the roll",
                        [cluster, stored = *before, step, observed = *seen] {

@@ -1,0 +1,24 @@
+#pragma once
+
+#include "goakt/actor/pid.h"
+#include "goakt/base/export.h"
+
+#include <cstdint>
+
+// A node is on probation while it is unknown whether its version of the application works. The
+// actors that move to it then keep the snapshots with which they have arrived. One that fails takes
+// that snapshot along if it moves again, and its supervisor does not stop it before the probation
+// ends. The functions are thread-safe.
+namespace goakt {
+
+class ActorSystem;
+
+// 0 stands for no probation. Any other number than the current one ends the current probation.
+GOAKT_INTERNAL_API void set_probation(ActorSystem& system, std::uint64_t number);
+GOAKT_INTERNAL_API std::uint64_t probation_of(ActorSystem& system);
+
+// Returns false for a part of a reliable flow, which must not go back to an earlier state. Call it
+// while the actor starts.
+bool may_return_to_snapshot(const Pid& actor);
+
+}  // namespace goakt
