@@ -7,7 +7,7 @@
 source "$(dirname "$0")/../../packaging/release/buildah.sh"
 
 goaktd_image docker-archive:application.tar:registry.example.com/bank:1.0.0 "$build/plugins" \
-  'COPY bank.so whole_plugin.so /usr/lib/goaktd/plugins/'
+  'COPY bank.so rolled_plugin.so whole_plugin.so /usr/lib/goaktd/plugins/'
 
 # This container holds the namespaces of each pod.
 mkdir sandbox

@@ -3,11 +3,13 @@ import json
 import re
 import shlex
 import signal
+import types
 
 import pytest
 
 from faults.runs import RECOVERY
 from support import build
+from support.rolls import Traffic
 from support.waiting import eventually
 
 pytestmark = [pytest.mark.pods, pytest.mark.timeout(900)]
@@ -66,6 +68,25 @@ def test_the_documented_installation_serves_and_an_upgrade_keeps_its_secrets(fol
     assert release.secrets() == secrets
     bank.transfer()
     expect_health(kubernetes)
+
+
+def test_a_release_that_throws_is_held_up_and_can_be_rolled_back(kubernetes, release, database):
+    release.install(database={"url": database.url}, plugins={"load": ["rolled_plugin"]}, config="admin.rate = 0")
+    old = release.ready()
+    with Traffic(types.SimpleNamespace(started=old)) as traffic:
+        # The first updated pod, bank-2, gets this actor when bank-1 drains.
+        eventually(lambda: old[0].ctl("move", "faulty0", "--to=bank-1", "--yes"))
+        release.upgrade(flags="", appVersion="1.1.0", env=[{"name": "ROLLED_FAULT", "value": "throw"}])
+        eventually("the finding", lambda: "new-version" in old[0].try_ctl("cluster", "check", "-o", "json").stdout, 2 * RECOVERY)
+        assert "timed out" in kubernetes.run("kubectl rollout status statefulset/bank --timeout=45s", code=1)
+        first, _, updated = kubernetes.pods()
+        assert first.container_id == old[0].container_id and first.is_ready
+        assert updated.uid != old[2].uid and not updated.is_ready
+
+        kubernetes.run("helm rollback bank --wait; kubectl rollout status statefulset/bank")
+        assert release.ready(without=[updated])[0].container_id == old[0].container_id
+    for name in traffic.actors:
+        eventually(f"{name} works", lambda name=name: traffic.ask(name, "Int64Value", 1)[0] == 200)
 
 
 def test_declared_actors_follow_the_values_and_outlast_all_pods(kubernetes, release, database):

@@ -12,8 +12,9 @@ spec:
   podManagementPolicy: Parallel
   # This differs from the default, which adds `partition: 0` and so gives every recreated pod the new revision, even a faulty one.
   updateStrategy: {type: RollingUpdate}
-  # Gives the partitions of the registry time to settle before the next pod is replaced.
-  minReadySeconds: 10
+  # Before the next pod is replaced, a new one gets work (cluster.grain-rebalance-delay), and judges its version.
+  # Older versions of Kubernetes ignore this with the policy Parallel.
+  minReadySeconds: 30
   selector:
     matchLabels: {{ include "goaktd.labels" . }}
   template:
@@ -67,9 +68,10 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
           # A pod stays in the Service during an outage of the database that affects all pods.
+          # Three failures take less time than the replacement of the next pod, whose drain may reveal a broken version.
           readinessProbe:
             httpGet: {path: "/readyz?traffic=true", port: admin, scheme: HTTPS}
-            periodSeconds: 2
+            periodSeconds: 1
             timeoutSeconds: 5
       volumes:
         {{- include "goaktd.volumes" . | nindent 8 }}
