@@ -1640,7 +1640,7 @@ components:
         first: {type: boolean, description: true until a response has this run}
         revision: {type: integer, minimum: 0, description: of the last response}
         reportedTurn: {type: integer, minimum: 0, description: the turn whose command has ended}
-        failureCode: {type: string, description: set if that command has failed}
+        failureCode: {type: string, description: set if that command has failed; handlers-hang does not prevent an undo}
         failureDetail: {type: string, description: why it has failed}
         failureHint: {type: string, description: the remedy}
         commandHash: {type: string, description: identifies the command that updates a node}

@@ -8,13 +8,13 @@ from support.admin import create_actor, request, status_of
 from support.api import grain_path
 from support.cluster import NO_SPREAD
 from support.rolls import COMMAND, RolledCluster, Traffic, result_of
-from support.waiting import eventually
+from support.waiting import eventually, invariant
 
 NEW = "--cluster.app-version=2"
 
 
-def two_nodes(folder):
-    return RolledCluster(folder, 2, f"--plugin={build.plugin('rolled_plugin')}", "--admin.rate=0", NO_SPREAD)
+def two_nodes(folder, *flags):
+    return RolledCluster(folder, 2, f"--plugin={build.plugin('rolled_plugin')}", "--admin.rate=0", NO_SPREAD, *flags)
 
 
 def state_of(node):
@@ -128,13 +128,21 @@ def test_a_version_that_has_stored_a_new_type_is_not_undone(folder):
 
 @pytest.mark.long(minutes=0.5)
 def test_a_release_that_hangs_is_rejected(folder):
-    with two_nodes(folder) as cluster:
+    with two_nodes(folder, "--state.engine=sqlite", f"--state.sqlite.path={folder}/state.db") as cluster:
         cluster.launch_all()
-        with Traffic(cluster):
-            roll = cluster.roll()
+        with Traffic(cluster) as traffic:
+            roll = cluster.roll(f"--undo-exec={COMMAND}")
             cluster.restart_when_asked(roll, [1], NEW, environment={"ROLLED_FAULT": "hang"})
-            assert result_of(roll, 11)["n0"] == "pending"
-        assert "handlers of the kind rolled.faulty hang" in roll.errors()
+            eventually("the undo command", lambda: cluster.asked() == ["n1", "n1"] or invariant(roll.poll() is None, roll.errors()))
+            (hanging,) = (actor["name"] for actor in request(cluster.started[1], "GET", "/v1/actors")[1]["items"] if actor["name"] in traffic.actors)
+            cluster.started[1].kill()
+            cluster.launch(1)
+            cluster.end_command()
+            assert result_of(roll, 15) == {"n1": "undone", "n0": "pending"}
+        assert "handlers of the kind rolled.faulty hang" in roll.errors() and "not taken back" not in roll.errors()
+        assert f"what hangs on n1 loses its messages and unsaved state at a restart: {hanging}\n" in roll.errors()
+        eventually("the actor has failed over", lambda: calls_of(cluster.started[0], hanging))
+        assert_nothing_is_lost(traffic)
 
 
 @pytest.mark.long

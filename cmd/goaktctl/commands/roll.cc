@@ -55,6 +55,10 @@ constexpr goakt::Backoff kRollPause{milliseconds(50), milliseconds(250)};
 constexpr milliseconds kStepTimeout{15'000};
 // A command that has failed may have stopped the only endpoint for good.
 constexpr milliseconds kFailureReportTimeout{10'000};
+// For taking work back from a version that is known to hang. A handler that is merely slow has the
+// usual grace when its node stops.
+constexpr milliseconds kGraceWhileHanging{1'000};
+constexpr std::size_t kNamedFailures = 3;
 constexpr std::size_t kMaxReportedBytes = 2'000;
 
 // A value, or why a roll does not have it.
@@ -134,6 +138,39 @@ OrFailure<> check_nothing_stays(const std::string& node, const std::vector<Json>
                                ? ""
                                : ", such as " + found->text("name") + ": " + found->text("reason")),
                       "stop them, or add --force");
+}
+
+OrFailure<> check_nothing_stays(const std::string& node, const Json& drain) {
+  std::vector<Json> staying;
+  for (const Json& actor : drain.items("result.actors"))
+    if (actor.text("outcome") == "stayed") staying.push_back(actor);
+  // Those whose moves have failed remain too, but are reported as failures.
+  const auto known = staying.size() + drain.count("progress.failed").value_or(0);
+  return check_nothing_stays(node, staying, drain.count("result.remaining").value_or(0) > known);
+}
+
+// Returns true for the failure of a move that has timed out, and so was not refused by its target.
+bool is_timeout(const Json& failure) {
+  return failure.text("code") == "ask-timeout";
+}
+
+// Returns true if the drain has tried all its moves, and each one that has failed has timed out.
+bool has_only_timeouts(const Json& drain) {
+  const std::span<const Json> failures = drain.items("failures");
+  return (drain.text("state") == "partial" || drain.text("state") == "failed") &&
+         !drain.find("problem") && !failures.empty() && std::ranges::all_of(failures, is_timeout);
+}
+
+tl::unexpected<CallFailure> hanging_failure(const std::string& node, const Json& drain) {
+  std::vector<std::string> names;
+  for (const Json& failure : drain.items("failures"))
+    if (names.size() < kNamedFailures) names.push_back(failure.text("id"));
+  if (const auto all = drain.count("progress.failed").value_or(0); all > names.size())
+    names.push_back(std::to_string(all - names.size()) + " more");
+  return roll_failure(
+      Exit::partial, "handlers-hang",
+      "what hangs on " + node +
+          " loses its messages and unsaved state at a restart: " + joined_words(names));
 }
 
 // Returns true if a restart, or a concurrent change, can cause the failure for a while.
@@ -243,6 +280,21 @@ class Roll {
     return post(std::string(kRollTarget) + "/step", body, only_plans);
   }
 
+  bool is_taking_back() const { return roll_.text("state") == "taking-back"; }
+
+  bool has_hanging_version(const std::string& name) {
+    const Json* const member = find_named(members_, name);
+    const auto kinds = get("/v1/kinds?outcomes=true");
+    if (member == nullptr || !kinds) return false;
+    const std::string version = member->text("appVersion");
+    for (const Json& kind : kinds->items("items"))
+      for (const Json& one : kind.items("versions"))
+        if (one.count("hanging").value_or(0) != 0 &&
+            (version.empty() || one.text("version") == version))
+          return true;
+    return false;
+  }
+
   OrFailure<Json> request_drain(const std::string& name, bool only_plans) {
     Json body = o_.drain_body();
     body.set("force", o_.is_forced).set("keepCordoned", false);
@@ -250,6 +302,8 @@ class Roll {
     if (const Json* const member = find_named(members_, name); member && !member->find("cordon"))
       body.set("reason", "rolling restart");
     if (const Json* const targets = roll_.find("targets")) body.set("to", *targets);
+    if (is_taking_back() && !body.find("actorGraceMs") && has_hanging_version(name))
+      body.set("actorGraceMs", kGraceWhileHanging.count());
     return post(item_target("/v1/nodes", name, "/drain"), body, only_plans);
   }
 
@@ -394,18 +448,18 @@ class Roll {
     const bool is_overridden = o_.is_forced && !o_.drain_body().is_true("requireLossless") &&
                                !lacks_consent && is_finished(*operation) &&
                                operation->text("state") != "cancelled";
-    if (is_overridden) return {};
-    if (exit != Exit::ok) {
-      std::string detail = "the drain of " + name + " has not succeeded";
-      for (const Json& failure : failures.first(std::min<std::size_t>(failures.size(), 3)))
-        detail += "; " + failure.text("id") + ": " + failure.text("detail");
-      return roll_failure(exit, "drain-failed", detail);
+    if (is_taking_back() && has_only_timeouts(*operation)) {
+      if (auto rest = check_nothing_stays(name, *operation); !rest && !is_overridden) return rest;
+      return hanging_failure(name, *operation);
     }
-    std::vector<Json> staying;
-    for (const Json& actor : operation->items("result.actors"))
-      if (actor.text("outcome") == "stayed") staying.push_back(actor);
-    return check_nothing_stays(name, staying,
-                               operation->count("result.remaining").value_or(0) > staying.size());
+    if (is_overridden) return {};
+    if (exit == Exit::ok) return check_nothing_stays(name, *operation);
+    std::string detail = "the drain of " + name + " has not succeeded";
+    std::size_t named = 0;
+    for (const Json& failure : failures)
+      if (!(is_taking_back() && is_timeout(failure)) && named++ < kNamedFailures)
+        detail += "; " + failure.text("id") + ": " + failure.text("detail");
+    return roll_failure(exit, "drain-failed", detail);
   }
 
   OrFailure<> execute(const std::string& what, const std::string& pattern) {

@@ -164,7 +164,7 @@ class Calls final : public Counting {
       throw std::runtime_error("the total is wrong");
     if (fails("refuse") && m.value() % 10 != 0)
       return ctx.reject(goakt::fail("rolled.SoldOut", "nothing is left").value());
-    if (fails("hang")) std::this_thread::sleep_for(12s);
+    if (fails("hang")) std::this_thread::sleep_for(1h);
     add("calls");
     ctx.response(Numbered(m));
   }

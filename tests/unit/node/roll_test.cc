@@ -194,6 +194,21 @@ TEST_CASE("roll: it undoes nothing if the old version cannot read all, and names
   CHECK(world.member("n2").state == "active");
 }
 
+TEST_CASE("roll: it undoes a version whose actors hang, and names them") {
+  World world(3);
+  world.input.undoes = true;
+  world.step_until(RollState::watching);
+  world.restart("n2");
+  world.step_until(RollState::taking_back);
+  world.member("n2").state = "active";
+  world.input.report = {"handlers-hang", "cart hangs"};
+  world.step();
+  world.input.report = {};
+  world.step_until(RollState::undone);
+  CHECK(world.record.rejection.ends_with("; cart hangs"));
+  CHECK(world.updated.empty());
+}
+
 roll::Totals totals(std::uint64_t all, std::uint64_t failed) {
   return {{"cart", {.attempts = {all, failed}, .actors = 1, .last_error = "boom"}}};
 }

@@ -19,6 +19,8 @@ constexpr std::chrono::seconds kPatienceWhileDrained{2};
 constexpr Duration kLongerWatch = KindOutcomes::kHangingAfter + std::chrono::seconds(2);
 // The name in Input::ignored that switches the judgement off.
 constexpr std::string_view kComparison = "comparison";
+// A client reports this if its drain has left only actors whose moves have timed out.
+constexpr std::string_view kHandlersHang = "handlers-hang";
 
 // What keeps a roll from its next state. The detail is empty if nothing does.
 struct Obstacle {
@@ -592,8 +594,14 @@ class Transition {
   }
 
   void end_taking_back() {
-    // A process that has ended has nothing left to lose.
-    if (has_failed() && is_held(node(), seen_) && member()->responds) {
+    if (in_.report.code == kHandlersHang) {
+      // Only a restart ends them, so they are no reason to keep the version. A later run of the
+      // roll finds them again.
+      if (roll_.rejection.find(in_.report.detail) == std::string::npos)
+        roll_.rejection += "; " + in_.report.detail;
+      node().is_held = false;  // The failed drain has returned it to service.
+    } else if (has_failed() && is_held(node(), seen_) && member()->responds) {
+      // A process that has ended would have nothing left to lose.
       roll_.rest.push_back(in_.report.detail);
       release();
     }
