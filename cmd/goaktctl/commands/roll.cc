@@ -51,6 +51,10 @@ struct RollOptions {
 
 constexpr const char* kRollTarget = "/v1/cluster/roll";
 constexpr goakt::Backoff kRollPause{milliseconds(50), milliseconds(250)};
+// Each step is audited, and may examine all actors. So a long wait adds a tenth of its time beyond
+// the first seconds to each pause, up to a limit.
+constexpr milliseconds kShortWait{5'000};
+constexpr milliseconds kLongestAddedPause{2'000};
 // A step includes a check of the cluster, and may move actors.
 constexpr milliseconds kStepTimeout{15'000};
 // A command that has failed may have stopped the only endpoint for good.
@@ -335,19 +339,16 @@ class Roll {
   }
 
   OrFailure<> check_members() {
-    bool has_goaktd = false;
     for (const Json& node : members_) {
       if (node.text("impl") != "cpp") {
         session_.info("warning: " + cell_at(node, "name") + " does not run goaktd, and is skipped");
         continue;
       }
-      has_goaktd = true;
       for (const std::string& pattern : {o_.exec, o_.verify, o_.undo_exec})
         if (const auto command = command_for(pattern, node); !command)
           return tl::unexpected(command.error());
     }
-    if (has_goaktd) return {};
-    return roll_failure(Exit::unsupported, "unsupported", "no member runs goaktd");
+    return {};
   }
 
   OrFailure<> plan_drain(Json& step) {
@@ -371,6 +372,7 @@ class Roll {
   OrFailure<> follow() {
     StatusLine status(session_.shows_progress());
     const goakt::TimePoint begin = goakt::SystemClock::instance().now();
+    goakt::TimePoint turn_begin = begin;
     for (goakt::PollLoop poll(kRollPause);;) {
       if (auto taken = take_step(); !taken) return taken;
       const std::string state = roll_.text("state"), awaited = roll_.text("waitsFor");
@@ -390,6 +392,7 @@ class Roll {
       } else if (turn != reported_turn_) {
         report_ = enter(state);
         reported_turn_ = turn;
+        turn_begin = goakt::SystemClock::instance().now();
         poll.reset();
       }
       if (awaited.empty()) continue;
@@ -397,6 +400,9 @@ class Roll {
         announce("waiting for " + awaited);
       status.show(printable("waiting for " + awaited));
       poll.pause();
+      goakt::Clock& clock = goakt::SystemClock::instance();
+      if (const goakt::Duration beyond = clock.now() - turn_begin - kShortWait; beyond.count() > 0)
+        clock.sleep_for(std::min<goakt::Duration>(beyond / 10, kLongestAddedPause));
     }
   }
 

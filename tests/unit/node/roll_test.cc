@@ -86,7 +86,7 @@ struct World {
   }
 
   int births = 100'000;
-  roll::Observation seen;
+  roll::Observation seen{.stored_rest = std::vector<std::string>()};
   roll::Input input{.run = "r", .is_first = true, .takes_over = true};
   roll::Roll record;
   std::string waits_for;
@@ -186,7 +186,7 @@ TEST_CASE("roll: it undoes nothing if the old version cannot read all, and names
     world.input.report = {"drain-failed", "the rest"};
   }
   SUBCASE("it is stored") {
-    world.seen.stored_rest = {"the rest"};
+    world.seen.stored_rest = std::vector<std::string>{"the rest"};
   }
   world.step_until(RollState::stopped);
   CHECK(world.record.failure.detail.ends_with("; not taken back: the rest"));
@@ -209,6 +209,35 @@ TEST_CASE("roll: it undoes a version whose actors hang, and names them") {
   CHECK(world.updated.empty());
 }
 
+TEST_CASE("roll: it takes the work back at once, and undoes only after the search has ended") {
+  World world(3);
+  world.input.undoes = true;
+  world.seen.stored_rest.reset();
+  world.step_until(RollState::watching);
+  world.restart("n2");
+  world.step_until(RollState::taking_back);
+  world.step_until(RollState::rejecting);
+  const roll::Step waiting = roll::advance(world.record, world.seen, world.input);
+  CHECK(waiting.needs_stored_rest);
+  CHECK(waiting.waits_for != "");
+  CHECK((waiting.roll == world.record));
+  world.seen.stored_rest = std::vector<std::string>();
+  world.step_until(RollState::undone);
+}
+
+TEST_CASE("roll: it goes on after the operator has restarted a node that never became ready") {
+  World world(3);
+  world.input.wait_timeout = 1s;
+  world.step_until(RollState::settling);
+  world.member("n2").is_ready = false;
+  world.step_until(RollState::stopped);
+  CHECK(world.record.failure.code == "wait-timeout");
+  world.restart("n2");
+  world.begin_run();
+  world.step_until(RollState::finished);
+  CHECK(world.updated.size() == 3);
+}
+
 roll::Totals totals(std::uint64_t all, std::uint64_t failed) {
   return {{"cart", {.attempts = {all, failed}, .actors = 1, .last_error = "boom"}}};
 }
@@ -228,6 +257,8 @@ TEST_CASE("roll: the judgement names a kind that fails more often than before") 
   CHECK(verdict(100, {1'000, 100}, {100, 60}).worse != "");
   CHECK(verdict(0, {100, 0}, {1, 1}).worse == "");
   CHECK(verdict(0, {100, 0}, {1, 1}).suspicion != "");
+  CHECK(!verdict(0, {100, 0}, {1, 1}).is_suspicion_firm);
+  CHECK(verdict(0, {100, 0}, {4, 2}).is_suspicion_firm);
   CHECK(verdict(0, {100, 0}, {0, 0}).awaits_messages);
 }
 

@@ -101,13 +101,16 @@ Verdict judge(Trials& trials, const Totals& old_version, const Totals& new_versi
     const bool is_unheard_of =
         (theirs.attempts.failed == 0 && theirs.attempts.all >= kCleanAttempts) ||
         (theirs.failed_starts == 0 && ours.failed_starts != 0);
-    if (is_unheard_of && of_new.failed != 0 && 2 * of_new.failed >= of_new.all)
+    if (is_unheard_of && of_new.failed != 0 && 2 * of_new.failed >= of_new.all) {
       verdict.suspicion = failures;
-    else if (ours.hanging != 0 && !trial.is_slow)
+      verdict.is_suspicion_firm |= of_new.failed > 1;
+    } else if (ours.hanging != 0 && !trial.is_slow) {
       verdict.suspicion = "handlers of the kind " + kind + " hang, unlike those of the old version";
-    else if (ours.actors != 0 && of_new.all < kTellingAttempts && of_old.all != 0 &&
-             !trial.has_passed)
+      verdict.is_suspicion_firm = true;
+    } else if (ours.actors != 0 && of_new.all < kTellingAttempts && of_old.all != 0 &&
+               !trial.has_passed) {
       verdict.awaits_messages = true;
+    }
   }
   return verdict;
 }

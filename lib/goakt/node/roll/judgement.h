@@ -32,6 +32,8 @@ struct Verdict {
   std::string worse = {};
   // The evidence is thin. It counts if it is still there when the watch has lasted longer.
   std::string suspicion = {};
+  // The suspicion rests on more than one failure of a kind, or on a handler that still hangs.
+  bool is_suspicion_firm = false;
   // The new version has actors of a busy kind that have had few messages yet.
   bool awaits_messages = false;
 };

@@ -325,6 +325,10 @@ class Transition {
       for (RolledNode& one : roll_.nodes) one.is_taken_back = false;
       return enter(RollState::rejecting);
     }
+    // The operator has restarted the node at which the roll gave up, which is no crash.
+    if (roll_.state == RollState::stopped && node().progress == NodeProgress::restarted &&
+        is_replaced())
+      return await_new_process();
     if (has_new_process(node())) return enter(RollState::settling);
     enter(node().progress == NodeProgress::commanded ? RollState::restarting : RollState::checking);
   }
@@ -562,7 +566,12 @@ class Transition {
     const auto out = static_cast<std::size_t>(std::ranges::count_if(roll_.nodes, is_out));
     if (loaded != roll_.nodes.end() && !old_members().empty() && out < roll_.nodes.size() / 2)
       return take_back(*loaded);
-    if (!seen_.stored_rest.empty()) keep_stored_rest();
+    if (!seen_.stored_rest) {
+      step_.needs_stored_rest = true;
+      step_.waits_for = "the search for data that the old version cannot read";
+      return;
+    }
+    if (!seen_.stored_rest->empty()) keep_stored_rest(*seen_.stored_rest);
     if (!in_.undoes || !roll_.rest.empty()) return stop_rejected();
 
     auto next = std::ranges::find_if(
@@ -575,8 +584,8 @@ class Transition {
   }
 
   // Only the updated nodes can serve it. They get no other work, because they are unproven.
-  void keep_stored_rest() {
-    roll_.rest.insert(roll_.rest.end(), seen_.stored_rest.begin(), seen_.stored_rest.end());
+  void keep_stored_rest(const std::vector<std::string>& lines) {
+    roll_.rest.insert(roll_.rest.end(), lines.begin(), lines.end());
     step_.releases = held_nodes(roll_, seen_);
     for (RolledNode& one : roll_.nodes) one.is_held = false;
   }

@@ -47,8 +47,8 @@ struct Observation {
   bool are_partitions_moving = false;
   // Needed only to begin a roll.
   records::OldStore store = {};
-  // What the old version cannot read. Needed only in the state rejecting.
-  std::vector<std::string> stored_rest = {};
+  // What the old version cannot read. Needed only if Step::needs_stored_rest.
+  std::optional<std::vector<std::string>> stored_rest = {};
 };
 
 // What a client says with each step.
@@ -88,6 +88,8 @@ struct Step {
   std::string waits_for = {};
   // The members that take the work in the state taking_back. Empty: any.
   std::vector<std::string> targets = {};
+  // The step waits for Observation::stored_rest.
+  bool needs_stored_rest = false;
 
   // For the node, after it has stored the record: the members whose drains end, and the one that
   // gets its share of each kind.

@@ -1,8 +1,6 @@
 #include "goakt/node/roll/readiness_gate.h"
 
 #include "goakt/actor/inspection/outcomes.h"
-#include "goakt/remote/peer_client.h"
-#include "goakt/remote/wire/member_requests.h"
 
 #include <chrono>
 #include <cstddef>
@@ -15,6 +13,8 @@ namespace {
 constexpr std::chrono::seconds kGateInterval{1};
 constexpr std::chrono::seconds kGateTimeout{2};
 constexpr std::chrono::seconds kLastingSuspicion{5};
+// A single failure delays an update by this time, in which further ones may follow.
+constexpr std::chrono::seconds kLapseOfSuspicion{60};
 // The cost does not grow with the cluster.
 constexpr std::size_t kComparedMembers = 3;
 
@@ -32,8 +32,9 @@ std::vector<cluster::Member> working_predecessors(const cluster::ClusterView& vi
 
 }  // namespace
 
-ReadinessGate::ReadinessGate(const operations::LocalNode& node, Guarded<std::string>& rejection)
-    : node_(node), rejection_(rejection) {
+ReadinessGate::ReadinessGate(const operations::LocalNode& node, Guarded<std::string>& rejection,
+                             Ask ask)
+    : node_(node), rejection_(rejection), ask_(std::move(ask)) {
   post_repeatedly(thread_.executor(), kGateInterval, [this] { compare(); });
 }
 
@@ -41,17 +42,19 @@ void ReadinessGate::compare() {
   if (node_.cluster() == nullptr || !node_.system().is_running()) return;
   const std::vector<cluster::Member> members = working_predecessors(node_.view());
   // Without them, the updated nodes are all that is left.
-  if (members.empty()) return rejection_.set({});
-  if (!rejection_.get().empty()) return;
+  if (members.empty()) {
+    is_worse_ = false;
+    return rejection_.set({});
+  }
+  if (is_worse_) return;
   Totals of_old, of_new;
-  std::vector<cluster::MemberId> ids;
-  for (const cluster::Member& member : members) {
-    const auto outcomes =
-        node_.client()->call(member.address(), wire::GetOutcomes(), kGateTimeout).get();
+  for (const Result<Outcomes>& outcomes : ask_(members, node_, kGateTimeout)) {
     if (!outcomes) return;
     add_outcomes(of_old, *outcomes);
-    ids.push_back(member.id);
   }
+  std::vector<cluster::MemberId> ids;
+  ids.reserve(members.size());
+  for (const cluster::Member& member : members) ids.push_back(member.id);
   add_outcomes(of_new, count_outcomes(node_.system()));
   // Sums over other members cannot be compared with the marks.
   if (ids != compared_) {
@@ -65,8 +68,11 @@ void ReadinessGate::compare() {
     suspected_since_.reset();
   else if (!suspected_since_)
     suspected_since_ = now;
-  const bool has_lasted = suspected_since_ && now - *suspected_since_ >= kLastingSuspicion;
-  rejection_.set(has_lasted ? verdict.suspicion : verdict.worse);
+  const Duration suspected = now - suspected_since_.value_or(now);
+  const bool counts = suspected >= kLastingSuspicion &&
+                      (verdict.is_suspicion_firm || suspected < kLapseOfSuspicion);
+  is_worse_ = !verdict.worse.empty();
+  rejection_.set(counts ? verdict.suspicion : verdict.worse);
 }
 
 }  // namespace goakt::roll

@@ -14,7 +14,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <set>
 #include <string_view>
 #include <utility>
 
@@ -23,8 +22,8 @@ namespace goakt::roll {
 namespace {
 
 constexpr std::size_t kSearchedPage = 1'000;
-// The search is part of one request.
-constexpr std::chrono::seconds kSearchTime{5};
+// For each request.
+constexpr std::chrono::seconds kSearchTime{2};
 
 std::uint32_t digest_of_stored_type(std::string_view name) {
   const std::uint64_t hash = stable_hash(name);
@@ -42,72 +41,81 @@ Result<storage::TypeCatalog> catalog_of(storage::Connection& database) {
   return storage::TypeCatalog::parse(stored);
 }
 
+Result<StoredSearch> begin_stored_search(storage::Connection& database, const records::Roll& roll) {
+  GOAKT_TRY(const storage::StoreStatus status, database.status());
+  StoredSearch search{.roll_id = roll.id,
+                      .turn = roll.turn,
+                      .after_number = roll.old_store.last_event,
+                      .last_event = status.last_event};
+  // A node adds its types to the catalog before it stores any of them.
+  GOAKT_TRY(const storage::TypeCatalog catalog, catalog_of(database));
+  for (const auto& type : catalog.types)
+    if (std::ranges::count(roll.old_store.types, digest_of_stored_type(type.first)) == 0)
+      search.types.insert(type.first);
+  return search;
+}
+
 // Looks for one stored value of each of some types.
 class TypeSearch {
  public:
-  TypeSearch(storage::Connection& database, std::set<std::string> types)
-      : database_(database), types_(std::move(types)) {}
+  TypeSearch(storage::Connection& database, StoredSearch& at) : database_(database), at_(at) {}
 
-  Result<std::vector<std::string>> run(std::int64_t last_old_event) && {
-    GOAKT_CHECK(search_events(last_old_event));
-    GOAKT_CHECK(search_messages());
-    GOAKT_CHECK(search_states());
-    if (is_cut_short_)
-      lines_.push_back("possibly data of new types such as " + *types_.begin() +
-                       ", because the database is too large to be searched");
-    return std::move(lines_);
+  bool has_ended() const { return at_.types.empty() || at_.table == Table::none; }
+
+  Status read_page() {
+    if (at_.table == Table::events) return read_events();
+    return at_.table == Table::messages ? read_messages() : read_states();
   }
 
  private:
-  bool goes_on() {
-    is_cut_short_ = !types_.empty() && SystemClock::instance().now() >= deadline_;
-    return !types_.empty() && !is_cut_short_;
+  using Table = StoredSearch::Table;
+
+  Status go_to(Table table) {
+    at_.table = table;
+    at_.after_id.clear();
+    at_.after_number = 0;
+    return {};
   }
 
   void note(const char* what, const std::string& type, const std::string& id) {
-    if (types_.erase(type) != 0)
-      lines_.push_back(what + (" of the new type " + type) + ", for example of " + id);
+    if (at_.types.erase(type) != 0)
+      at_.lines.push_back(what + (" of the new type " + type) + ", for example of " + id);
   }
 
-  Status search_events(std::int64_t after) {
-    while (goes_on()) {
-      GOAKT_TRY(const storage::EventRows page,
-                database_.list_events({{}, after, kSearchedPage, /*omits_bodies=*/true}));
-      if (page.rows.empty()) break;
-      for (const storage::EventRow& row : page.rows) note("events", row.event.type, row.id);
-      after = page.rows.back().position;
-    }
+  Status read_events() {
+    GOAKT_TRY(const storage::EventRows page,
+              database_.list_events({{}, at_.after_number, kSearchedPage, /*omits_bodies=*/true}));
+    for (const storage::EventRow& row : page.rows) note("events", row.event.type, row.id);
+    if (page.rows.empty() || page.rows.back().position >= at_.last_event)
+      return go_to(Table::messages);
+    at_.after_number = page.rows.back().position;
     return {};
   }
 
-  Status search_messages() {
-    for (storage::MessageQuery query{.limit = kSearchedPage}; goes_on();) {
-      GOAKT_TRY(const auto rows, database_.list_messages(query));
-      if (rows.empty()) break;
-      for (const storage::MessageRow& row : rows)
-        if (const auto body = storage::decode_message_body(row.message.body))
-          note("messages", body->message.type, row.id);
-      query.after_id = rows.back().id;
-      query.after_number = rows.back().message.number;
-    }
+  Status read_messages() {
+    storage::MessageQuery query{.limit = kSearchedPage};
+    query.after_id = at_.after_id;
+    query.after_number = at_.after_number;
+    GOAKT_TRY(const auto rows, database_.list_messages(query));
+    if (rows.empty()) return go_to(Table::states);
+    for (const storage::MessageRow& row : rows)
+      if (const auto body = storage::decode_message_body(row.message.body))
+        note("messages", body->message.type, row.id);
+    at_.after_id = rows.back().id;
+    at_.after_number = rows.back().message.number;
     return {};
   }
 
-  Status search_states() {
-    for (std::string after; goes_on();) {
-      GOAKT_TRY(const auto rows, database_.list_actors({}, after, kSearchedPage));
-      if (rows.empty()) break;
-      for (const storage::ActorRow& row : rows) note("states", row.state.type, row.id);
-      after = rows.back().id;
-    }
+  Status read_states() {
+    GOAKT_TRY(const auto rows, database_.list_actors({}, at_.after_id, kSearchedPage));
+    if (rows.empty()) return go_to(Table::none);
+    for (const storage::ActorRow& row : rows) note("states", row.state.type, row.id);
+    at_.after_id = rows.back().id;
     return {};
   }
 
   storage::Connection& database_;
-  std::set<std::string> types_;  // that have not been found yet
-  const TimePoint deadline_ = SystemClock::instance().now() + kSearchTime;
-  bool is_cut_short_ = false;
-  std::vector<std::string> lines_;
+  StoredSearch& at_;
 };
 
 }  // namespace
@@ -134,17 +142,21 @@ Result<records::OldStore> describe_store(const operations::LocalNode& node) {
   return store;
 }
 
-Result<std::vector<std::string>> find_stored_rest(const operations::LocalNode& node,
-                                                  const records::OldStore& before) {
+Result<std::optional<std::vector<std::string>>> find_stored_rest(const operations::LocalNode& node,
+                                                                 const records::Roll& roll,
+                                                                 StoredSearch& search) {
+  using Lines = std::optional<std::vector<std::string>>;
   const auto database = connect_to_store(node);
-  if (!database) return std::vector<std::string>();
-  // A node adds its types to the catalog before it stores any of them.
-  GOAKT_TRY(const storage::TypeCatalog catalog, catalog_of(*database));
-  std::set<std::string> added;
-  for (const auto& type : catalog.types)
-    if (std::ranges::count(before.types, digest_of_stored_type(type.first)) == 0)
-      added.insert(type.first);
-  return TypeSearch(*database, std::move(added)).run(before.last_event);
+  if (!database) return Lines(std::in_place);
+  if (search.roll_id != roll.id || search.turn != roll.turn) {
+    GOAKT_TRY(search, begin_stored_search(*database, roll));
+  }
+  const TimePoint deadline = SystemClock::instance().now() + kSearchTime;
+  for (TypeSearch pages(*database, search); !pages.has_ended();) {
+    if (SystemClock::instance().now() >= deadline) return Lines();
+    GOAKT_CHECK(pages.read_page());
+  }
+  return Lines(search.lines);
 }
 
 }  // namespace goakt::roll

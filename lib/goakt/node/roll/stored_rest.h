@@ -5,6 +5,9 @@
 #include "goakt/cluster/records/roll.h"
 #include "goakt/node/operations/local_node.h"
 
+#include <cstdint>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -15,8 +18,25 @@ namespace goakt::roll {
 // Call it before any member is updated.
 GOAKT_INTERNAL_API Result<records::OldStore> describe_store(const operations::LocalNode& node);
 
-// Returns one line for each type of state, message or event, with an example.
-GOAKT_INTERNAL_API Result<std::vector<std::string>> find_stored_rest(
-    const operations::LocalNode& node, const records::OldStore& before);
+// How far a search has come. It belongs to one turn of one roll.
+struct StoredSearch {
+  enum class Table : std::uint8_t { events, messages, states, none };
+
+  std::string roll_id = {};
+  std::uint64_t turn = 0;
+  std::set<std::string> types = {};  // that have not been found yet
+  std::vector<std::string> lines = {};
+  // The next page begins after this row.
+  Table table = Table::events;
+  std::string after_id = {};
+  std::int64_t after_number = 0;
+  // The feed may grow faster than it is read.
+  std::int64_t last_event = 0;
+};
+
+// Continues `search` for a few seconds, or begins it again if it is of another turn. Once it has
+// ended, returns one line for each type of state, message or event, with an example.
+GOAKT_INTERNAL_API Result<std::optional<std::vector<std::string>>> find_stored_rest(
+    const operations::LocalNode& node, const records::Roll& roll, StoredSearch& search);
 
 }  // namespace goakt::roll

@@ -1,6 +1,7 @@
 #include "goakt/cluster/records/roll.h"
 
 #include "goakt/base/async/block_on.h"
+#include "goakt/base/mutex.h"
 #include "goakt/base/uuid.h"
 #include "goakt/cluster/records/records.h"
 #include "goakt/node/operations/local_node.h"
@@ -8,6 +9,7 @@
 #include "goakt/node/roll/machine.h"
 #include "goakt/node/roll/readiness_gate.h"
 #include "goakt/node/roll/stored_rest.h"
+#include "goakt/server/admin/forwarding/member_outcomes.h"
 #include "goakt/server/admin/resources/needs.h"
 #include "goakt/server/admin/routes/rolled_cluster.h"
 #include "goakt/server/admin/routes/routes.h"
@@ -125,17 +127,22 @@ roll::Input read_roll_input(Fields& fields, const Request& request) {
           .undoes = flag("undo")};
 }
 
-Status observe_store(roll::Observation& seen, const Roll& roll, const roll::Input& input,
-                     const operations::LocalNode& node) {
-  if (roll.state == roll::RollState::rejecting) {
-    GOAKT_TRY(seen.stored_rest, roll::find_stored_rest(node, roll.old_store));
-  } else if (input.is_first && !roll.is_unfinished()) {
+// Reads the database only if the step needs that.
+Result<roll::Step> advance_with_store(const Roll& roll, roll::Observation& seen,
+                                      const roll::Input& input, const operations::LocalNode& node,
+                                      Guarded<roll::StoredSearch>& kept) {
+  if (input.is_first && !roll.is_unfinished()) {
     GOAKT_TRY(seen.store, roll::describe_store(node));
   }
-  return {};
+  roll::Step step = roll::advance(roll, seen, input);
+  if (!step.needs_stored_rest) return step;
+  roll::StoredSearch search = kept.get();
+  GOAKT_TRY(seen.stored_rest, roll::find_stored_rest(node, roll, search));
+  kept.set(std::move(search));
+  return roll::advance(roll, seen, input);
 }
 
-Prepared step_roll(const RolledCluster& cluster) {
+Prepared step_roll(const RolledCluster& cluster, Guarded<roll::StoredSearch>& search) {
   const auto body = Json::parse(cluster.request.body, Json::Duplicates::refuse);
   if (!body) return problem(body.error());
   Fields fields(*body);
@@ -150,9 +157,9 @@ Prepared step_roll(const RolledCluster& cluster) {
     return problem(Problem::cluster_unavailable, "this node has an old copy of the roll");
   auto seen = cluster.observe(before->value.state);
   if (!seen) return problem(seen.error());
-  if (const Status read = observe_store(*seen, before->value, input, cluster.node); !read)
-    return problem(Problem::cluster_unavailable, read.error().message());
-  const roll::Step step = roll::advance(before->value, *seen, input);
+  const auto made = advance_with_store(before->value, *seen, input, cluster.node, search);
+  if (!made) return problem(Problem::cluster_unavailable, made.error().message());
+  const roll::Step& step = *made;
   return PlannedChange{"roll.step", "cluster", "would take a step of the roll",
                        [cluster, stored = *before, step, observed = *seen] {
                          return carry_out(cluster, stored, step, observed);
@@ -182,9 +189,10 @@ Prepared cancel_roll(const RolledCluster& cluster) {
 void add_roll_routes(Router& router, const operations::LocalNode& node,
                      operations::Operations& operations, operations::Health& health) {
   // It works for as long as the routes exist.
-  const auto gate = std::getenv("KUBERNETES_SERVICE_HOST") != nullptr
-                        ? std::make_shared<roll::ReadinessGate>(node, health.rejection)
-                        : nullptr;
+  const auto gate =
+      std::getenv("KUBERNETES_SERVICE_HOST") != nullptr
+          ? std::make_shared<roll::ReadinessGate>(node, health.rejection, ask_for_outcomes)
+          : nullptr;
   const auto with = [&](auto prepare) {
     return with_part(node, need_registry,
                      [&router, &node, &operations, prepare](const Request& request,
@@ -200,7 +208,9 @@ void add_roll_routes(Router& router, const operations::LocalNode& node,
                          if (!stored) return problem(stored.error());
                          return json_response(roll_json(stored->value, stored->revision));
                        }));
-  router.change("POST", "/v1/cluster/roll/step", Role::operate, with(step_roll), kMaxStepBytes);
+  const auto step = [search = std::make_shared<Guarded<roll::StoredSearch>>(roll::StoredSearch())](
+                        const RolledCluster& cluster) { return step_roll(cluster, *search); };
+  router.change("POST", "/v1/cluster/roll/step", Role::operate, with(step), kMaxStepBytes);
   router.change("DELETE", "/v1/cluster/roll", Role::operate, with(cancel_roll));
 }
 
