@@ -58,7 +58,7 @@ void ReadinessGate::compare() {
   add_outcomes(of_new, count_outcomes(node_.system()));
   // Sums over other members cannot be compared with the marks.
   if (ids != compared_) {
-    if (!compared_.empty()) note_passed(trials_, of_new);
+    note_passed(trials_, unsuspected_);
     mark(trials_, of_old, of_new);
   }
   compared_ = std::move(ids);
@@ -72,6 +72,7 @@ void ReadinessGate::compare() {
   const bool counts = suspected >= kLastingSuspicion &&
                       (verdict.is_suspicion_firm || suspected < kLapseOfSuspicion);
   is_worse_ = !verdict.worse.empty();
+  unsuspected_ = is_worse_ || suspected_since_ ? Totals() : std::move(of_new);
   rejection_.set(counts ? verdict.suspicion : verdict.worse);
 }
 

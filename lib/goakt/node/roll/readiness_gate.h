@@ -38,6 +38,8 @@ class GOAKT_INTERNAL_API ReadinessGate {
   bool is_worse_ = false;
   std::vector<cluster::MemberId> compared_;
   Trials trials_;
+  // The counts of this node at the last comparison, if that has found nothing.
+  Totals unsuspected_;
   std::optional<TimePoint> suspected_since_;
   TaskThread thread_{"goakt-checks"};
 };
