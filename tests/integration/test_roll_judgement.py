@@ -52,8 +52,8 @@ def test_a_broken_release_is_stopped_at_its_first_node_and_can_be_undone(folder,
         assert state_of(cluster.started[1]) == "active"
 
 
-def call(node, name):
-    return request(node, "POST", f"/v1/actors/{name}/ask", {"type": "google.protobuf.Int64Value", "message": 1})[0]
+def call(node, name, number=1):
+    return request(node, "POST", f"/v1/actors/{name}/ask", {"type": "google.protobuf.Int64Value", "message": number})[0]
 
 
 def calls_of(node, name):
@@ -61,21 +61,21 @@ def calls_of(node, name):
     return status == 200 and reply["message"].get("calls")
 
 
-def names_on(node):
-    return [actor["name"] for actor in request(node, "GET", "/v1/actors?kind=rolled.fragile")[1]["items"]]
+def names_on(node, kind="rolled.fragile"):
+    return [actor["name"] for actor in request(node, "GET", f"/v1/actors?kind={kind}")[1]["items"]]
 
 
-def roll_to_verification(cluster, **environment):
+def roll_to_verification(cluster, kind="rolled.fragile", **environment):
     """Gives n1 the actor `a` as its share, after one call. Returns the roll, whose verification is waiting for end_command()."""
     cluster.launch_all()
     old = cluster.started[0]
-    create_actor(old, {"name": "a", "kind": "rolled.fragile", "node": "n0"})
+    create_actor(old, {"name": "a", "kind": kind, "node": "n0"})
     assert call(old, "a") == 200
     roll = cluster.roll(f"--verify={COMMAND}")
     cluster.restart_when_asked(roll, [1], NEW, environment=environment)
     eventually("the verification", lambda: cluster.asked() == ["n1", "n1"])
     cluster.commands += 1
-    eventually("the share", lambda: names_on(cluster.started[1]) == ["a"])
+    eventually("the share", lambda: names_on(cluster.started[1], kind) == ["a"])
     return roll
 
 
@@ -91,6 +91,22 @@ def test_an_actor_that_fails_in_a_rejected_version_returns_with_its_state(folder
         cluster.end_command(1)
         assert result_of(roll, 11) == {"n1": "unfinished", "n0": "pending"} and "not taken back" not in roll.errors()
         assert call(old, "a") == 200 and calls_of(old, "a") == 2
+
+
+@pytest.mark.long
+def test_an_actor_that_has_recovered_before_the_verdict_moves_with_its_new_state(folder):
+    with two_nodes(folder) as cluster:
+        roll = roll_to_verification(cluster, "rolled.restarting", ROLLED_FAULT="flaky")
+        old, new = cluster.started[0], cluster.started[1]
+        assert call(new, "a", 5) != 200
+        eventually("the restart", lambda: call(new, "a") == 200)
+        assert call(new, "a") == 200
+        calls = calls_of(new, "a")
+        assert calls >= 2
+        new.ctl("move", "a", "--to", "n0", "--yes")
+        assert names_on(old, "rolled.restarting") == ["a"] and calls_of(old, "a") == calls
+        cluster.end_command()
+        roll.kill()
 
 
 @pytest.mark.long

@@ -358,7 +358,7 @@ void ClusterServices::open_stored_actors() {
     deps.on_request = [this] { relocator_->wake(); };
     deps.fail_over = [this](const Pid& actor) {
       const cluster::ClusterView view = view_->get();
-      if (relocator_) relocator_->hand_over(actor, view.self());
+      cluster::RelocationService::hand_over(placement_dependencies(), actor, view.self());
     };
   }
   stored().open(std::move(deps));
@@ -559,7 +559,8 @@ void ClusterServices::open_placement_service() {
     std::uint64_t probation = 0;
     for (const records::RolledNode& node : roll.nodes)
       if (cluster::is_named(members.self(), node.name)) probation = probation_in(roll, node);
-    set_probation(system, probation);
+    set_probation(system, probation, !roll.rejection.empty());
+    cluster::StoredActors::of(system).on_roll_changed();
   });
   mover_ =
       std::make_unique<cluster::ActorMover>(system_, environment_.bulk, placement_dependencies());

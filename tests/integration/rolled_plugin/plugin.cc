@@ -194,5 +194,8 @@ GOAKT_PLUGIN("rolled", plugin) {
   resumes->any_error(goakt::Directive::resume);
   plugin.actor<Calls<true>>("rolled.faulty", {.long_lived = true, .supervisor = resumes});
   plugin.actor<Calls<true>>("rolled.fragile", {.long_lived = true});
+  const auto restarts = std::make_shared<goakt::Supervisor>();
+  restarts->any_error(goakt::Directive::restart);
+  plugin.actor<Calls<true>>("rolled.restarting", {.long_lived = true, .supervisor = restarts});
   plugin.actor<Calls<false>>("rolled.sound", {.long_lived = true, .supervisor = resumes});
 }

@@ -1,6 +1,7 @@
 #include "goakt/actor/inspection/outcomes.h"
 
 #include "goakt/actor/grains/grain_kind.h"
+#include "goakt/actor/grains/grains.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/lookup.h"
@@ -21,9 +22,12 @@ namespace internal {
 
 namespace {
 
-KindType type_of_outcomes(const KindInfo& kind) {
-  if (kind.grain == nullptr) return KindType::actor;
-  const std::optional<DurableKind>& durable = kind.grain->durable;
+// KindInfo::grain must not be read here, because a registration may be setting it.
+KindType type_of_outcomes(const System& system, const KindInfo& kind) {
+  const GrainKind* grain = grains_of(system).kinds();
+  while (grain != nullptr && grain->info != &kind) grain = grain->next.get();
+  if (grain == nullptr) return KindType::actor;
+  const std::optional<DurableKind>& durable = grain->durable;
   return durable && durable->followed_types != nullptr ? KindType::projection : KindType::grain;
 }
 
@@ -41,7 +45,7 @@ class OutcomeCensus {
  public:
   explicit OutcomeCensus(System& system) : system_(system), now_(system.clock.now()) {
     for (const KindInfo* const kind : system.kinds_of_application()) {
-      const KindType type = type_of_outcomes(*kind);
+      const KindType type = type_of_outcomes(system, *kind);
       Row& row = rows_[{kind->name, type}];
       by_class_.emplace(kind, &row);
       row.outcomes.kind = kind->name;

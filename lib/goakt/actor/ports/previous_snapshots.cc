@@ -16,8 +16,9 @@
 
 namespace goakt::internal {
 
-void PreviousSnapshots::set_probation(std::uint64_t number) {
+void PreviousSnapshots::set_probation(std::uint64_t number, bool is_rejected) {
   MutexLock lock(mutex_);
+  is_rejected_ = is_rejected;
   if (std::exchange(probation_, number) == number) return;
   const auto ended = std::exchange(trees_, {});
   lock.unlock();
@@ -37,6 +38,13 @@ void PreviousSnapshots::set_probation(std::uint64_t number) {
 std::uint64_t PreviousSnapshots::probation() const {
   MutexLock lock(mutex_);
   return probation_;
+}
+
+bool PreviousSnapshots::awaits_verdict(const Pid& top) const {
+  MutexLock lock(mutex_);
+  const auto found = trees_.find(top.name());
+  if (found == trees_.end() || found->second.top != top) return false;
+  return !found->second.postponed.empty();
 }
 
 void PreviousSnapshots::on_arrived(Cell& top, const Arrival& arrival) {
@@ -66,8 +74,10 @@ bool PreviousSnapshots::on_failed(Cell& cell, std::string_view reason, Supervise
   MutexLock lock(mutex_);
   Tree* const tree = tree_of(cell);
   if (tree == nullptr) return false;
-  if (const auto own = tree->saved.find(path); own != tree->saved.end())
+  if (const auto own = tree->saved.find(path); own != tree->saved.end()) {
     own->second.has_failed = true;
+    ++own->second.own_failures;
+  }
   const std::string prefix = path + "/";
   for (auto below = tree->saved.lower_bound(prefix);
        below != tree->saved.end() && below->first.starts_with(prefix); ++below)
@@ -83,15 +93,19 @@ bool PreviousSnapshots::on_failed(Cell& cell, std::string_view reason, Supervise
   return true;
 }
 
-PreviousSnapshots::WayBack PreviousSnapshots::way_back_of(Cell& cell) {
+PreviousSnapshots::WayBack PreviousSnapshots::way_back_of(Cell& cell, bool is_down) {
   MutexLock lock(mutex_);
   const Tree* const tree = tree_of(cell);
   if (tree == nullptr) return {};
   WayBack way{.is_held = std::ranges::count(tree->postponed, pid_of(cell), &Postponed::actor) != 0};
+  // An actor that has recovered has a newer state, which only a rejection discards.
+  if (!is_down && !way.is_held && !is_rejected_) return way;
   if (const auto found = tree->saved.find(tree_path_of(cell));
       found != tree->saved.end() && found->second.has_failed &&
-      names::is_same_type(found->second.kind, cell.kind->name))
+      names::is_same_type(found->second.kind, cell.kind->name)) {
     way.snapshot = found->second.snapshot;
+    way.is_outdated = cell.processed.load(std::memory_order_relaxed) > found->second.own_failures;
+  }
   return way;
 }
 
@@ -99,12 +113,16 @@ PreviousSnapshots::WayBack PreviousSnapshots::way_back_of(Cell& cell) {
 
 namespace goakt {
 
-void set_probation(ActorSystem& system, std::uint64_t number) {
-  moves_of(internal::System::of(system)).previous.set_probation(number);
+void set_probation(ActorSystem& system, std::uint64_t number, bool is_rejected) {
+  moves_of(internal::System::of(system)).previous.set_probation(number, is_rejected);
 }
 
 std::uint64_t probation_of(ActorSystem& system) {
   return moves_of(internal::System::of(system)).previous.probation();
+}
+
+bool awaits_verdict(ActorSystem& system, const Pid& top) {
+  return moves_of(internal::System::of(system)).previous.awaits_verdict(top);
 }
 
 bool may_return_to_snapshot(const Pid& actor) {

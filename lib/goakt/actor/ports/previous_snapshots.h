@@ -27,15 +27,19 @@ class PreviousSnapshots {
     ActorSnapshot snapshot = {};
     // It is suspended only because its supervision waits.
     bool is_held = false;
+    // It has handled messages since that snapshot.
+    bool is_outdated = false;
   };
 
-  void set_probation(std::uint64_t number);
+  void set_probation(std::uint64_t number, bool is_rejected);
   std::uint64_t probation() const;
+  bool awaits_verdict(const Pid& top) const;
 
   void on_arrived(Cell& top, const Arrival& arrival);
   // See MoveHooks.
   bool on_failed(Cell& cell, std::string_view reason, Supervise supervise);
-  WayBack way_back_of(Cell& cell);
+  // `is_down` says that the actor is suspended or restarting.
+  WayBack way_back_of(Cell& cell, bool is_down);
 
  private:
   struct Saved {
@@ -43,6 +47,7 @@ class PreviousSnapshots {
     ActorSnapshot snapshot;
     // Also if an ancestor has failed, which ends its children.
     bool has_failed = false;
+    std::uint64_t own_failures = 0;
   };
 
   struct Postponed {
@@ -61,6 +66,7 @@ class PreviousSnapshots {
 
   mutable Mutex mutex_;
   std::uint64_t probation_ GOAKT_GUARDED_BY(mutex_) = 0;
+  bool is_rejected_ GOAKT_GUARDED_BY(mutex_) = false;
   std::map<std::string, Tree, std::less<>> trees_ GOAKT_GUARDED_BY(mutex_);
 };
 

@@ -4,6 +4,7 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/message/way_back.h"
 #include "goakt/actor/ports/belongings.h"
 #include "goakt/actor/ports/departure.h"
 #include "goakt/actor/ports/local_actors.h"
@@ -61,7 +62,8 @@ Result<Belongings> save_actor(Cell& cell, const std::string& path, const TreeMov
     losses.push_back({path, Loss::Kind::state, std::move(reason)});
   };
   const UnreadSnapshot* const unread = unread_snapshot_of(cell);
-  PreviousSnapshots::WayBack way_back = moves_of(*cell.system).previous.way_back_of(cell);
+  PreviousSnapshots::WayBack way_back =
+      moves_of(*cell.system).previous.way_back_of(cell, has_failed(cell));
   if (is_unstarted(cell)) {
     departure.snapshot = extension_of(cell).start->after_move->snapshot;
     if (departure.has_state) lose("it saves no snapshot");
@@ -69,7 +71,8 @@ Result<Belongings> save_actor(Cell& cell, const std::string& path, const TreeMov
     departure.snapshot = unread->snapshot;
   } else if (way_back.snapshot) {
     departure.snapshot = std::move(way_back.snapshot);
-    departure.has_state = false;
+    departure.has_state = way_back.is_outdated;
+    if (departure.has_state) lose(std::string(kWayBackReason));
   } else if (has_failed(cell)) {
     departure.snapshot.reset();
     departure.has_state = !is_stateless(cell);

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/ports/checkpoint.h"
+#include "goakt/actor/ports/probation.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/ports/tree_inventory.h"
 #include "goakt/actor/system.h"
@@ -13,6 +14,7 @@
 #include "goakt/remote/wire/stored_tree.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 namespace goakt::cluster {
@@ -127,7 +129,15 @@ Status StoredActors::set_state(const std::string& name, const SavedTree& tree) {
   return {};
 }
 
-coro::Task<> StoredActors::keep_checkpoints(Pid actor, std::string name, Duration interval) {
+void StoredActors::on_roll_changed() {
+  if (is_open_) strand_->after(Duration::zero(), [this] { roll_changed_.notify(*strand_); });
+}
+
+coro::Task<> StoredActors::keep_checkpoints(Pid actor, std::string name, Duration interval,
+                                            std::uint64_t probation) {
+  // A roll that nobody continues never has a verdict.
+  constexpr Duration kMaxWaitForVerdict = std::chrono::minutes(5);
+  const TimePoint end_of_wait = strand_->now() + kMaxWaitForVerdict;
   const auto is_current = [&] {
     const RowWriter::Tree* const tree = writer_->find(name);
     return !is_saving_ && tree != nullptr && tree->actor == actor;
@@ -138,6 +148,10 @@ coro::Task<> StoredActors::keep_checkpoints(Pid actor, std::string name, Duratio
   for (;;) {
     co_await strand_->sleep(interval);
     if (!is_current()) co_return;
+    // A checkpoint would lack the snapshot of an actor that has failed.
+    if (probation != 0 && probation_of(*deps_.system) == probation &&
+        (strand_->now() < end_of_wait || awaits_verdict(*deps_.system, actor)))
+      continue;
     const std::uint64_t activity = activity_of_tree(actor);
     if (is_saved && activity == saved_activity) continue;
     auto taking = strand_->call_posted<Checkpoint>(std::bind_front(take_checkpoint, actor));

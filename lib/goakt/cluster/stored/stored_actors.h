@@ -106,6 +106,9 @@ class GOAKT_INTERNAL_API StoredActors final : public internal::StoredHooks {
   // Returns true if save_and_close() is going to store snapshots of that tree.
   bool saves_snapshots(const Pid& actor) const;
 
+  // Call it after set_probation().
+  void on_roll_changed();
+
   // -- For the Relocator
 
   // Returns 0 before start(). The coordinator calls offer() after each change.
@@ -139,7 +142,9 @@ class GOAKT_INTERNAL_API StoredActors final : public internal::StoredHooks {
   // stored_actors.cc
   RowWriter::Names names_for_writer();
   coro::Task<Result<bool>> is_abandoned(std::string name);
-  coro::Task<> keep_checkpoints(Pid actor, std::string name, Duration interval);
+  // `probation` is not 0 if the row has the snapshots with which the tree has arrived during it.
+  coro::Task<> keep_checkpoints(Pid actor, std::string name, Duration interval,
+                                std::uint64_t probation);
   Status set_state(const std::string& name, const SavedTree& tree);
   void save(const Pid& actor, Duration grace, const Callback<std::vector<Loss>>& done);
   coro::Task<Result<LossReport>> save_all(Duration grace);
@@ -183,6 +188,7 @@ class GOAKT_INTERNAL_API StoredActors final : public internal::StoredHooks {
   std::optional<StoredTable> table_;
   std::optional<RowWriter> writer_;
   bool is_saving_ = false;
+  coro::Signal roll_changed_;
 
   // Keeps restore() from starting an actor that is being removed.
   Mutex restore_mutex_;

@@ -18,7 +18,6 @@
 #include "goakt/remote/wire/stored_tree.h"
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
 
 namespace goakt::cluster {
@@ -51,6 +50,12 @@ std::map<std::string, Descendant> children_from_outside(const std::vector<Descen
   for (const Descendant& one : all)
     if (one.options) children.emplace(one.path, Descendant{one.path, one.kind, one.options});
   return children;
+}
+
+bool has_snapshots(const Arrival& arrival) {
+  return arrival.snapshot || std::ranges::any_of(arrival.descendants, [](const Descendant& one) {
+           return one.snapshot.has_value();
+         });
 }
 
 // Returns the snapshots of an arrival as the state of a row, or nothing if there are none.
@@ -88,9 +93,11 @@ class StoredActors::Start final : public internal::StoredStart,
     if (arrival->is_foreign) return;
     keep_checkpoint();
     // It may have started during this outage, so that its row has snapshots which nobody has used.
-    tree_.is_unread = interval_ == Duration::zero() && !stored_.deps_.health();
+    // Those that it has brought are newer than any in its row.
+    tree_.is_unread =
+        interval_ == Duration::zero() && !has_snapshots(*arrival) && !stored_.deps_.health();
     const std::uint64_t probation = probation_of(*stored_.deps_.system);
-    if (probation == 0 || tree_.is_unread || !may_return_to_snapshot(actor)) return;
+    if (probation == 0 || !may_return_to_snapshot(actor)) return;
     if (std::optional<std::string> previous = snapshots_in(*arrival)) {
       tree_.state = std::move(previous);
       probation_ = probation;
@@ -165,20 +172,15 @@ class StoredActors::Start final : public internal::StoredStart,
 
   // Until the verdict, the row keeps the snapshots with which the tree has arrived.
   static coro::Task<> await_verdict(StoredActors& stored, Pid actor, std::string name,
-                                    std::uint64_t probation, Duration interval) {
-    constexpr std::chrono::milliseconds kVerdictInterval{250};
-    stored.writer_->commit(name, [](const Status&) {});
-    do {
-      co_await stored.strand_->sleep(kVerdictInterval);
-      const RowWriter::Tree* const tree = stored.writer_->find(name);
-      if (stored.is_saving_ || tree == nullptr || tree->actor != actor) co_return;
-    } while (probation_of(*stored.deps_.system) == probation);
-    if (interval > Duration::zero()) {
-      stored.strand_->start(stored.keep_checkpoints(actor, name, interval));
-    } else {
-      stored.writer_->find(name)->state.emplace();
-      stored.writer_->touch(name);
+                                    std::uint64_t probation) {
+    while (probation_of(*stored.deps_.system) == probation) {
+      coro::Signal& changed = stored.roll_changed_;
+      co_await changed;
     }
+    RowWriter::Tree* const tree = stored.writer_->find(name);
+    if (stored.is_saving_ || tree == nullptr || tree->actor != actor) co_return;
+    tree->state.emplace();
+    stored.writer_->touch(name);
   }
 
   bool is_offered() const { return former_ && former_->address.incarnation() == kOffered; }
@@ -233,10 +235,11 @@ class StoredActors::Start final : public internal::StoredStart,
       if (tree_.hold.use_count() != 0 && !actor.is_running() && !actor.is_suspended()) return;
       stored_.writer_->add(name_, std::move(tree_), token_,
                            has_moved_ || former_.has_value() || token_ != 0);
-      if (probation_ != 0)
-        stored_.strand_->start(await_verdict(stored_, actor, name_, probation_, interval_));
-      else if (interval_ > Duration::zero())
-        stored_.strand_->start(stored_.keep_checkpoints(actor, name_, interval_));
+      if (probation_ != 0) stored_.writer_->commit(name_, [](const Status&) {});
+      if (interval_ > Duration::zero())
+        stored_.strand_->start(stored_.keep_checkpoints(actor, name_, interval_, probation_));
+      else if (probation_ != 0)
+        stored_.strand_->start(await_verdict(stored_, actor, name_, probation_));
     });
     if (!has_row_) return;
     MutexLock lock(stored_.mutex_);

@@ -145,31 +145,32 @@ void RelocationService::hand_over_singletons() {
   for (const PlannedMove& move : planned.moves) {
     const Host& target = *std::ranges::find(inventory.hosts, move.to, &Host::id);
     transfers.submit(
-        [this, actor = singletons.at(move.name), target] { hand_over(actor, target); });
+        [this, actor = singletons.at(move.name), target] { hand_over(cluster_, actor, target); });
   }
   transfers.finish();
 }
 
-void RelocationService::hand_over(const Pid& actor, const Member& target) {
+void RelocationService::hand_over(const PlacementDependencies& cluster, const Pid& actor,
+                                  const Member& target) {
   const std::string name(actor.name());
   const NodeAddress self = NodeAddress::of(*Address::parse(actor.path()));
   auto offered = Completion<std::optional<std::string>>::of(
-      [&](auto done) { cluster_.directory->offer_when_stopped(name, std::move(done)); });
+      [&](auto done) { cluster.directory->offer_when_stopped(name, std::move(done)); });
   static_cast<void>(actor.stop_blocking());
   const auto record = offered->wait(kOfferTimeout);
   if (!record || !*record) return;
   const wire::Relocate request{
       .departed = self.text(), .actors = {**record}, .overrides_cordon = is_cordoned(target)};
   const auto failures =
-      cluster_.client->call(target.address(), request, kRelocationStartTimeout).get();
+      cluster.client->call(target.address(), request, kRelocationStartTimeout).get();
   if (failures && failures->empty()) {
-    cluster_.log.info("an actor has been handed over", {{"actor", name}, {"node", target.name}});
-    return cluster_.on_event("actor.relocated", name, "to " + target.name);
+    cluster.log.info("an actor has been handed over", {{"actor", name}, {"node", target.name}});
+    return cluster.on_event("actor.relocated", name, "to " + target.name);
   }
-  cluster_.log.warn("an actor could not be handed over; it will be relocated",
-                    {{"actor", name},
-                     {"node", target.name},
-                     {"reason", failures ? failures->front().reason : failures.error().message()}});
+  cluster.log.warn("an actor could not be handed over; it will be relocated",
+                   {{"actor", name},
+                    {"node", target.name},
+                    {"reason", failures ? failures->front().reason : failures.error().message()}});
 }
 
 }  // namespace goakt::cluster

@@ -41,7 +41,8 @@ class GOAKT_INTERNAL_API RelocationService {
   void hand_over_singletons();
   // Stops a local actor, and lets the target, which may be this node, start it as after a failover.
   // Blocks.
-  void hand_over(const Pid& actor, const Member& target);
+  static void hand_over(const PlacementDependencies& cluster, const Pid& actor,
+                        const Member& target);
 
   WaitingActors waiting_actors() const { return WaitingActors(cluster_.store); }
 
