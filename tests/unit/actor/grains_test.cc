@@ -478,7 +478,10 @@ struct FakeCluster final : GrainDirectory, RemoteRoute, std::enable_shared_from_
 
   void forget(const GrainId&) override {}
 
-  Pid former_handle(const Address&) override { return former; }
+  Pid former_handle(const Address&) override {
+    ++flushes;
+    return former;
+  }
 
   void locate(const GrainId&, const ActivationCause&,
               std::function<void(Result<Owner>)> done) override {
@@ -525,6 +528,7 @@ struct FakeCluster final : GrainDirectory, RemoteRoute, std::enable_shared_from_
   bool is_cached = false;
   bool is_confirmed = true;
   Pid former;  // gets the flushes
+  int flushes = 0;
   std::vector<std::function<void(Result<Owner>)>> lookups;
   Journal seen;
 };
@@ -621,6 +625,28 @@ TEST_CASE("a grain that moves again keeps its name until its predecessor's lefto
   cluster->answer(cluster->elsewhere());
   stage.system.run();
   CHECK(cluster->seen.read() == "released:b released-with-leftovers:a 1 2");
+}
+
+TEST_CASE("the tells that miss a mailbox during a flush share the next flush") {
+  const auto cluster = std::make_shared<FakeCluster>();
+  Stage stage({}, {}, {.grains = cluster});
+  // The first flush stays open while this grain dozes.
+  cluster->former = must(stage.grains().activate(SpeakerId("b")));
+  REQUIRE(stage.system->tell(SpeakerId("b"), Doze()));
+  const auto miss = [&] {
+    RemoteAccess(*stage.system).follow_tells(cluster->elsewhere()->address, {"sender"});
+    stage.system.run();
+  };
+  for (int i = 0; i < 100; ++i) miss();
+  CHECK(cluster->flushes == 1);
+  CHECK(is_forwarding(*stage.system, 0s));
+
+  stage.pass(1500ms);
+  CHECK(cluster->flushes == 2);
+  CHECK_FALSE(is_forwarding(*stage.system, 0s));
+
+  miss();
+  CHECK(cluster->flushes == 3);
 }
 
 TEST_CASE("a flush that only follows tells activates no grain") {

@@ -119,18 +119,35 @@ bool Grains::awaits_leftovers(const GrainId& id) {
 void Grains::follow_tells(const Address& grain, const std::set<std::string_view>& senders) {
   const auto id = GrainId::from_path(grain.qualified_name());
   if (!id || !system_.ports.grains) return;
-  std::vector<SentTells::Hold> holds;
-  holds.reserve(senders.size());
+  Holds holds;
   for (const std::string_view sender : senders)
-    holds.push_back(moves_of(system_).sent_tells.hold_address(sender));
+    holds.insert(moves_of(system_).sent_tells.hold_address(sender));
+  Shard& shard = shard_of(*id);
+  MutexLock lock(shard.mutex);
+  const auto [next, is_first] = shard.next_arrivals.try_emplace(std::string(grain.text()));
+  if (!is_first) return next->second.merge(holds);
   ++followed_;
-  begin_flush({*id,
+  begin_arrival_flush(*id, grain, std::move(holds));
+}
+
+void Grains::begin_arrival_flush(const GrainId& id, const Address& grain, Holds holds) {
+  begin_flush({id,
                std::make_shared<const Address>(grain),
                {Purpose::arrival},
-               [this, holds = std::move(holds)]() mutable {
+               [this, id, grain, holds = std::move(holds)]() mutable {
                  holds.clear();
-                 --followed_;
+                 end_arrival_flush(id, grain);
                }});
+}
+
+void Grains::end_arrival_flush(const GrainId& id, const Address& grain) {
+  Shard& shard = shard_of(id);
+  MutexLock lock(shard.mutex);
+  const std::string address(grain.text());
+  if (Holds next = std::exchange(shard.next_arrivals[address], {}); !next.empty())
+    return begin_arrival_flush(id, grain, std::move(next));
+  shard.next_arrivals.erase(address);
+  --followed_;
 }
 
 void Grains::follow_trail(Shard& shard, const GrainId& id, const Message& flush) {

@@ -131,10 +131,16 @@ class Grains final : public GrainHooks {
     std::function<void()> on_end;
   };
 
+  // See SentTells::hold. Null stands for all senders that cannot move.
+  using Holds = std::set<std::shared_ptr<const void>>;
+
   struct alignas(64) Shard {
     Mutex mutex;
     std::unordered_map<GrainId, Queue> queues GOAKT_GUARDED_BY(mutex);
     GrainTrails trails GOAKT_GUARDED_BY(mutex);
+    // For each address with an open flush of follow_tells(), the senders of later tells. They share
+    // the next flush, because each flush takes a place in a waiting queue of that node.
+    std::unordered_map<std::string, Holds> next_arrivals GOAKT_GUARDED_BY(mutex);
     std::unordered_map<GrainId, Observer> observers GOAKT_GUARDED_BY(mutex);
   };
 
@@ -198,6 +204,8 @@ class Grains final : public GrainHooks {
   // this node.
   void flush_if_moved(Shard& shard, const GrainId& id, const RemoteActor* owner)
       GOAKT_REQUIRES(shard.mutex);
+  void begin_arrival_flush(const GrainId& id, const Address& grain, Holds holds);
+  void end_arrival_flush(const GrainId& id, const Address& grain);
   void begin_flush(Flush flush);
   void send_flush_after(Duration delay, std::shared_ptr<const Flush> flush, Duration timeout);
   void end_flush(const GrainId& id, FlushGrain::Purpose purpose);

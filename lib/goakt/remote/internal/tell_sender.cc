@@ -81,18 +81,6 @@ void shorten_senders(TellFrame& frame) {
   frame.bytes = std::move(bytes);
 }
 
-// Follows the tells of the frame to those of the `missing` receivers that are grains.
-void follow_tells(const RemoteAccess& runtime, const TellFrame& frame,
-                  const std::set<std::string_view>& missing) {
-  std::map<std::string_view, std::set<std::string_view>> senders;  // by receiver
-  const wire::Batch batch = messages_of(frame);
-  for (const wire::RemoteMessage& message : batch.messages)
-    if (missing.contains(exact_name(message.receiver)))
-      senders[message.receiver].insert(message.sender);
-  for (const auto& [receiver, its_senders] : senders)
-    if (const auto address = Address::parse(receiver)) runtime.follow_tells(*address, its_senders);
-}
-
 // Locks a mutex that is rarely held for more than a microsecond. Yields a few times before it
 // blocks, because waking a blocked thread takes a hundred times as long.
 void lock_with_yield(Mutex& mutex) GOAKT_ACQUIRE(mutex) {
@@ -254,15 +242,8 @@ Status TellSender::read_response(const TellFrame& frame, const Result<duplex::Me
     return fail(ErrorCode::invalid_response);
   if (const auto& directory = runtime_.ports().directory)
     for (const std::string& name : parsed.missing_actors()) directory->forget_name(name);
-  if (!parsed.missing_actors().empty()) {
-    const std::set<std::string_view> missing(parsed.missing_actors().begin(),
-                                             parsed.missing_actors().end());
-    // A gateway passes on nearly all tells, so these are followed only if their sender leaves.
-    if (connector_->is_member())
-      follow_tells(runtime_, frame, missing);
-    else
-      note_relayed(frame, missing);
-  }
+  if (!parsed.missing_actors().empty())
+    follow_missed(frame, {parsed.missing_actors().begin(), parsed.missing_actors().end()});
   if (returned != nullptr) returned->assign(parsed.returned().begin(), parsed.returned().end());
   return {};
 }
@@ -438,27 +419,36 @@ bool TellSender::has_backlog_of(std::string_view sender) const {
       backlogs_, [&](const auto& entry) { return entry.second.has_sender(is_of_sender); });
 }
 
-void TellSender::note_relayed(const TellFrame& frame, const std::set<std::string_view>& missing) {
-  std::set<std::pair<std::string_view, std::string_view>> routes;
+void TellSender::follow_missed(const TellFrame& frame, const std::set<std::string_view>& missing) {
+  std::map<std::string_view, std::set<std::string_view>> senders;  // by receiver
   const wire::Batch batch = messages_of(frame);
   for (const wire::RemoteMessage& message : batch.messages)
-    routes.emplace(message.sender, message.receiver);
-  const auto is_grain = [](std::string_view path) {
-    return path.starts_with(GrainId::kPathPrefix);
-  };
-  for (const auto& [sender, receiver] : routes) {
-    const std::string_view top = top_level_path(exact_name(sender));
-    const bool may_leave = is_grain(top) || (!top.empty() && !names::is_reserved(top));
-    const std::string_view grain = exact_name(receiver);
-    if (!may_leave || !is_grain(grain) || !missing.contains(grain)) continue;
-    MutexLock lock(mutex_);
-    if (!relayed_[std::string(top)].emplace(sender, receiver).second) continue;
-    if (++relayed_count_ < kMaxRelayedRoutes) continue;
-    relayed_count_ = 0;
-    // The oldest are freed without the lock.
-    const Routes oldest = std::exchange(older_relayed_, std::exchange(relayed_, {}));
-    lock.unlock();
+    if (const std::string_view name = exact_name(message.receiver);
+        name.starts_with(GrainId::kPathPrefix) && missing.contains(name))
+      senders[message.receiver].insert(message.sender);
+  const bool is_gateway = !connector_->is_member();
+  for (const auto& [receiver, its_senders] : senders) {
+    // A gateway passes on nearly all tells, so these are followed only if their sender leaves.
+    if (is_gateway) {
+      for (const std::string_view sender : its_senders) note_relayed(sender, receiver);
+    } else if (const auto grain = Address::parse(receiver)) {
+      runtime_.follow_tells(*grain, its_senders);
+    }
   }
+}
+
+void TellSender::note_relayed(std::string_view sender, std::string_view grain) {
+  const std::string_view top = top_level_path(exact_name(sender));
+  const bool may_leave =
+      top.starts_with(GrainId::kPathPrefix) || (!top.empty() && !names::is_reserved(top));
+  if (!may_leave) return;
+  MutexLock lock(mutex_);
+  if (!relayed_[std::string(top)].emplace(sender, grain).second) return;
+  if (++relayed_count_ < kMaxRelayedRoutes) return;
+  relayed_count_ = 0;
+  // The oldest are freed without the lock.
+  const Routes oldest = std::exchange(older_relayed_, std::exchange(relayed_, {}));
+  lock.unlock();
 }
 
 void TellSender::follow_relayed(const std::string& sender) {

@@ -98,7 +98,8 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
   Status read_response(const TellFrame& frame, const Result<duplex::Message>& response,
                        std::vector<std::uint32_t>* returned = nullptr);
   // For the tells of the frame to those of the `missing` receivers that are grains.
-  void note_relayed(const TellFrame& frame, const std::set<std::string_view>& missing);
+  void follow_missed(const TellFrame& frame, const std::set<std::string_view>& missing);
+  void note_relayed(std::string_view sender, std::string_view grain);
   // Keeps a sender that is leaving here until the peer has passed on its tells.
   void follow_relayed(const std::string& sender);
 
