@@ -71,12 +71,6 @@ bool has_expired(const Message& message) {
   return is_expired_ask(*message.get());
 }
 
-// Returns how to send on a message that this node has accepted.
-RouteMethod method_for_accepted(GrainSource source) {
-  if (source == GrainSource::this_node) return &RemoteRoute::deliver_held;
-  return source == GrainSource::left_over ? &RemoteRoute::pass_on_leftover : &RemoteRoute::pass_on;
-}
-
 // Returns the indexes of a durable kind.
 Result<std::shared_ptr<const IndexSet>> check_grain_factory(const System& system,
                                                             const GrainFactory& factory) {
@@ -259,9 +253,9 @@ Status Grains::route(const GrainId& id, Message message, GrainSource source, Ref
       const GrainTrails::Trail sending = trail != nullptr ? *trail : nullptr;
       lock.unlock();
       if (!cached.is_confirmed) return ask_unconfirmed(*owner, std::move(message));
-      const RouteMethod method =
-          source == GrainSource::this_node ? &RemoteRoute::deliver : method_for_accepted(source);
-      return send_or_dead_letter(system_, *owner->route, method, owner->address, message.release());
+      return send_or_dead_letter(
+          system_, *owner->route, owner->address, message.release(),
+          source == GrainSource::this_node ? std::nullopt : std::optional(source));
     } else if (Status admitted = admit_lookup(system_, find_kind(GrainIdParts(id).kind), message);
                !admitted) {
       lock.unlock();
@@ -459,9 +453,8 @@ void Grains::pass_on(const RemoteActor& owner, Waiting waiting) {
   const Pid sender = sender_of(message.get()->origin);
   if (!sender.is_local() || sender.is_system())
     forwarders_of(system_).note_message(message.get()->origin);
-  const RouteMethod method = method_for_accepted(waiting.source);
   static_cast<void>(
-      send_or_dead_letter(system_, *owner.route, method, owner.address, message.release()));
+      send_or_dead_letter(system_, *owner.route, owner.address, message.release(), waiting.source));
 }
 
 void Grains::on_located(const GrainId& id, LookupBacklog& backlog, const ActivationCause& cause,

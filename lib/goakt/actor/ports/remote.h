@@ -69,15 +69,11 @@ class RemoteRoute {
   virtual Status deliver(const Address& to, Envelope* message) = 0;
 
   // As deliver(), for a message that this node has accepted earlier and held back. Its sender
-  // cannot react to back-pressure any more, so limits of queues do not apply.
-  virtual Status deliver_held(const Address& to, Envelope* message) { return deliver(to, message); }
-
-  // As deliver_held(), for a tell to a grain. The receiving node is told that it has the source
-  // `passed_on` or `left_over`, because such a tell is older than those of its senders.
-  virtual Status pass_on(const Address& to, Envelope* message) { return deliver_held(to, message); }
-
-  virtual Status pass_on_leftover(const Address& to, Envelope* message) {
-    return deliver_held(to, message);
+  // cannot react to back-pressure any more, so limits of queues do not apply. Unless its source is
+  // `this_node`, a tell arrives as `passed_on` or `left_over`, because it is older than those that
+  // come straight from its sender.
+  virtual Status pass_on(const Address& to, Envelope* message, GrainSource) {
+    return deliver(to, message);
   }
 
   // As deliver(), for an ask that may have another receiver. If the node has no actor at `to`, the
@@ -229,7 +225,7 @@ class GOAKT_INTERNAL_API RemoteAccess {
 
   // Sends on a message that a RemoteRoute got, with its sender; an ask is answered by `to`. If it
   // cannot be delivered, it becomes a dead letter, and the ask fails. `was_held`: see
-  // RemoteRoute::deliver_held; such a message never waits for room in a mailbox.
+  // RemoteRoute::pass_on; such a message never waits for room in a mailbox.
   void forward(const Pid& to, Message message, bool was_held) const;
   // The same for a remote actor, which needs no handle.
   void forward(const RemoteActor& to, Message message, bool was_held) const;

@@ -119,17 +119,17 @@ Pid make_remote_handle(System& system, RemoteActor actor) {
 
 Status route_or_dead_letter(System& system, RemoteRoute& route, const Address& to,
                             Envelope* message, bool was_held) {
-  return send_or_dead_letter(
-      system, route, was_held ? &RemoteRoute::deliver_held : &RemoteRoute::deliver, to, message);
+  return send_or_dead_letter(system, route, to, message,
+                             was_held ? std::optional(GrainSource::this_node) : std::nullopt);
 }
 
-Status send_or_dead_letter(System& system, RemoteRoute& route, RouteMethod send, const Address& to,
-                           Envelope* message) {
+Status send_or_dead_letter(System& system, RemoteRoute& route, const Address& to, Envelope* message,
+                           std::optional<GrainSource> source) {
   const Pid sender = sender_of(message->origin);
   const std::uint64_t origin = message->origin;
   const MessageType& type = *message->type;
   __builtin_prefetch(to.text().data());  // as Remotes::deliver does
-  Status sent = (route.*send)(to, message);
+  Status sent = source ? route.pass_on(to, message, *source) : route.deliver(to, message);
   if (sent) return sent;
   if (origin_kind(origin) == OriginKind::slot) complete_with_error(origin, sent.error().clone());
   dead_letter(system, sender ? sender.path() : path_of(*system.no_sender), to.text(), type.name,

@@ -8,6 +8,7 @@
 #include "goakt/actor/ports/remote_watches.h"
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <unordered_set>
 #include <utility>
@@ -61,10 +62,9 @@ std::shared_ptr<const RemoteActor> remote_actor(const Pid& pid);
 // As deliver_or_dead_letter(), for an actor on another node. Returns the error of the route.
 Status route_or_dead_letter(System& system, RemoteRoute& route, const Address& to,
                             Envelope* message, bool was_held);
-// The same, with a choice of the way in which the route sends the message.
-using RouteMethod = Status (RemoteRoute::*)(const Address&, Envelope*);
-Status send_or_dead_letter(System& system, RemoteRoute& route, RouteMethod send, const Address& to,
-                           Envelope* message);
+// The same. A message that this node has accepted earlier has a source; see RemoteRoute::pass_on.
+Status send_or_dead_letter(System& system, RemoteRoute& route, const Address& to, Envelope* message,
+                           std::optional<GrainSource> source);
 
 // Returns false, and does nothing, unless the handle refers to a remote actor and has not been
 // evicted.

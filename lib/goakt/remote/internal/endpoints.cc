@@ -24,8 +24,8 @@ class DetachedRoute final : public RemoteRoute {
     return attach(to)->deliver(to, message);
   }
 
-  Status deliver_held(const Address& to, Envelope* message) override {
-    return attach(to)->deliver_held(to, message);
+  Status pass_on(const Address& to, Envelope* message, GrainSource source) override {
+    return attach(to)->pass_on(to, message, source);
   }
 
   Status deliver_or_return(const Address& to, Message& ask, OnMissing on_missing) override {

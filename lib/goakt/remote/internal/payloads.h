@@ -11,8 +11,8 @@ namespace goakt::remote {
 
 // The header of a Terminated that has Terminated::moved_to, for which GoAkt's format has no room.
 inline constexpr std::string_view kMovedToHeader = "Goaktd-Moved-To";
-// The last header of a tell that was sent with RemoteRoute::pass_on, without a value, or with
-// RemoteRoute::pass_on_leftover.
+// The last header of a tell that has not come straight from its sender. It has a value only for
+// GrainSource::left_over.
 inline constexpr std::string_view kPassedOnHeader = "Goaktd-Passed-On";
 inline constexpr std::string_view kLeftoverValue = "leftover";
 

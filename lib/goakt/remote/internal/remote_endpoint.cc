@@ -76,21 +76,9 @@ Status RemoteEndpoint::deliver(const Address& to, Envelope* envelope) {
                                          : tell(to, message, true);
 }
 
-Status RemoteEndpoint::deliver_held(const Address& to, Envelope* envelope) {
+Status RemoteEndpoint::pass_on(const Address& to, Envelope* envelope, GrainSource source) {
   return RemoteAccess::is_ask(*envelope) ? deliver(to, envelope)
-                                         : tell(to, Message(envelope), false);
-}
-
-Status RemoteEndpoint::pass_on(const Address& to, Envelope* envelope) {
-  return RemoteAccess::is_ask(*envelope)
-             ? deliver(to, envelope)
-             : tell(to, Message(envelope), false, GrainSource::passed_on);
-}
-
-Status RemoteEndpoint::pass_on_leftover(const Address& to, Envelope* envelope) {
-  return RemoteAccess::is_ask(*envelope)
-             ? deliver(to, envelope)
-             : tell(to, Message(envelope), false, GrainSource::left_over);
+                                         : tell(to, Message(envelope), false, source);
 }
 
 // -- tells

@@ -37,9 +37,7 @@ class RemoteEndpoint final : public RemoteRoute {
                  std::string host, std::uint16_t port);
 
   Status deliver(const Address& to, Envelope* message) override;
-  Status deliver_held(const Address& to, Envelope* message) override;
-  Status pass_on(const Address& to, Envelope* message) override;
-  Status pass_on_leftover(const Address& to, Envelope* message) override;
+  Status pass_on(const Address& to, Envelope* message, GrainSource source) override;
   Status deliver_or_return(const Address& to, Message& ask, OnMissing on_missing) override;
   void watch(const Address& actor, const Pid& watcher, std::function<void(Status)> done) override;
   void watch_activation(const Address& actor, std::string_view activation, const Pid& watcher,

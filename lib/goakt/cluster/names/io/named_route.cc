@@ -49,7 +49,7 @@ Status NamedRoute::deliver(const Address&, Envelope* envelope) {
   return send(message, IfRefused::returned);
 }
 
-Status NamedRoute::deliver_held(const Address&, Envelope* envelope) {
+Status NamedRoute::pass_on(const Address&, Envelope* envelope, GrainSource) {
   Message message(envelope);
   return send(message, IfRefused::was_held);
 }

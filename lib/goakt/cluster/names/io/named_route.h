@@ -40,7 +40,7 @@ class NamedRoute final : public RemoteRoute, public OrderedRoute<Message, Receiv
         path_(std::move(path)) {}
 
   Status deliver(const Address& to, Envelope* message) override;
-  Status deliver_held(const Address& to, Envelope* message) override;
+  Status pass_on(const Address& to, Envelope* message, GrainSource source) override;
   void reject_waiting(const Error& why) override;
   void watch(const Address& actor, const Pid& watcher, std::function<void(Status)> done) override;
   void unwatch(const Address& actor, const Pid& watcher) override;
