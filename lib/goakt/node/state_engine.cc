@@ -87,6 +87,7 @@ Result<std::unique_ptr<storage::Connection>> check_store(const storage::EngineOp
 bool needs_state_engine(const config::Settings& settings, const Kinds& kinds) {
   return !config::is_auto(settings, config::kStateEngine) ||
          settings.get(config::kStateEngine) == "postgres" ||
+         !settings.get(config::kStateSqlitePath).empty() ||
          std::ranges::any_of(kinds.all(),
                              [](const Kind* kind) { return kind->durable.has_value(); });
 }

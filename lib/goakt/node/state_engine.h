@@ -21,7 +21,7 @@ namespace goakt::node {
 
 class KnownStore;
 
-// Returns true if a kind is durable, or if state.engine or state.postgres.url is set.
+// Returns true if a kind is durable, or if a setting names an engine or a database.
 GOAKT_INTERNAL_API bool needs_state_engine(const config::Settings& settings, const Kinds& kinds);
 
 // Error: invalid_argument if the node needs an engine, and other members could not share it.

@@ -122,7 +122,7 @@ constexpr std::string_view severity_word(Severity severity) {
     "see docs/operate/placement.md for that reason; goaktctl top --sort work shows the busiest")   \
   X(limit, "limit", warning, "look up that limit in docs/reference/limits.md")                     \
   X(cordoned, "cordoned", critical, "goaktctl uncordon NODE, or add a node")                       \
-  X(roll, "roll", warning, "run the roll again, or abandon it: goaktctl cluster roll --cancel")    \
+  X(roll, "roll", warning, "if it has stopped, run it again, or: goaktctl cluster roll --cancel")  \
   X(rules_unsaved, "rules-unsaved", warning,                                                       \
     "make the state database or data.dir writable; the node retries")                              \
   X(rule_conflict, "rule-conflict", warning,                                                       \

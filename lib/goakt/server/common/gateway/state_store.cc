@@ -20,8 +20,8 @@ tl::expected<StateStore, ProblemDetails> connect_store(const operations::LocalNo
   if (client == nullptr || !client->options().engine)
     return problem(
         ProblemDetails(Problem::feature_disabled, "this node has no database for durable grains")
-            .with_hint("only a node whose plugins have a durable kind opens one; choose "
-                       "such a node with --node"));
+            .with_hint("a node opens one if it has a durable kind or state.engine is set; "
+                       "choose such a node with --node"));
   auto connection = client->connect(system);
   if (const auto& admit = client->options().admit)
     if (const Status admitted = admit(*connection); !admitted) return problem(admitted.error());
