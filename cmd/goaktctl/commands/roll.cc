@@ -51,10 +51,9 @@ struct RollOptions {
 
 constexpr const char* kRollTarget = "/v1/cluster/roll";
 constexpr goakt::Backoff kRollPause{milliseconds(50), milliseconds(250)};
-// Each step is audited, and may examine all actors. So a long wait adds a tenth of its time beyond
-// the first seconds to each pause, up to a limit.
+// Each step is audited, and may examine all actors. So a long wait has longer pauses.
 constexpr milliseconds kShortWait{5'000};
-constexpr milliseconds kLongestAddedPause{2'000};
+constexpr milliseconds kLongPause{1'000};
 // A step includes a check of the cluster, and may move actors.
 constexpr milliseconds kStepTimeout{15'000};
 // A command that has failed may have stopped the only endpoint for good.
@@ -373,6 +372,7 @@ class Roll {
     StatusLine status(session_.shows_progress());
     const goakt::TimePoint begin = goakt::SystemClock::instance().now();
     goakt::TimePoint turn_begin = begin;
+    goakt::PollLoop slow_poll(kLongPause);
     for (goakt::PollLoop poll(kRollPause);;) {
       if (auto taken = take_step(); !taken) return taken;
       const std::string state = roll_.text("state"), awaited = roll_.text("waitsFor");
@@ -399,10 +399,8 @@ class Roll {
       if (state == "checking" && std::exchange(obstacle_, awaited) != awaited)
         announce("waiting for " + awaited);
       status.show(printable("waiting for " + awaited));
-      poll.pause();
-      goakt::Clock& clock = goakt::SystemClock::instance();
-      if (const goakt::Duration beyond = clock.now() - turn_begin - kShortWait; beyond.count() > 0)
-        clock.sleep_for(std::min<goakt::Duration>(beyond / 10, kLongestAddedPause));
+      const bool is_long = goakt::SystemClock::instance().now() - turn_begin > kShortWait;
+      (is_long ? slow_poll : poll).pause();
     }
   }
 

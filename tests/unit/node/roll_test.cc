@@ -280,7 +280,7 @@ TEST_CASE("roll: versions that fail equally often are not told apart") {
       records::Attempts of_old, of_new;
       for (int i = 1; i <= 4'000; ++i) {
         attempt(i % 20 == 0 ? of_new : of_old);
-        if (i % 100 == 0) CHECK(verdict(10 * percent, of_old, of_new).worse == "");
+        if (i % 100 == 0) CHECK(verdict(std::uint64_t{10} * percent, of_old, of_new).worse == "");
       }
     }
   }

@@ -143,7 +143,7 @@ void Grains::begin_arrival_flush(const GrainId& id, const Address& grain, Holds 
 void Grains::end_arrival_flush(const GrainId& id, const Address& grain) {
   Shard& shard = shard_of(id);
   MutexLock lock(shard.mutex);
-  const std::string address(grain.text());
+  const std::string& address = grain.text();
   if (Holds next = std::exchange(shard.next_arrivals[address], {}); !next.empty())
     return begin_arrival_flush(id, grain, std::move(next));
   shard.next_arrivals.erase(address);

@@ -89,8 +89,9 @@ HandlerResult carry_out(const RolledCluster& cluster, const StoredRoll& before,
   Json json = step_json(step, revision);
   for (const std::string& name : step.releases) {
     const std::string failure = cluster.release(name);
-    json["notes"].push_back(
-        name + (failure.empty() ? " is no longer drained" : " may still be drained: " + failure));
+    const std::string outcome =
+        failure.empty() ? " is no longer drained" : " may still be drained: " + failure;
+    json["notes"].push_back(name + outcome);
   }
   if (step.share) cluster.give_share(*step.share, seen);
   return json_response(json);
