@@ -114,7 +114,7 @@ def test_failures_and_releases_spread_while_the_database_is_down(folder):
         first.ctl("quarantine", "release", "poison")
         assert verdicts(second) == {}
         step = request(first, "POST", "/v1/cluster/roll/step", {"run": "first", "first": True})[1]
-        assert step.get("refusal", step)["code"] in ("unhealthy", "state-unavailable"), "no roll begins in an outage"
+        assert step["code"] == "state-unavailable", "no roll begins in an outage"
         third.kill()
         for node in (first, second):
             eventually("the failure", lambda node=node: "n2" in failed_members(node), CRASH_DETECTION)

@@ -159,7 +159,7 @@ Prepared step_roll(const RolledCluster& cluster, Guarded<roll::StoredSearch>& se
   auto seen = cluster.observe(before->value.state);
   if (!seen) return problem(seen.error());
   const auto made = advance_with_store(before->value, *seen, input, cluster.node, search);
-  if (!made) return problem(Problem::cluster_unavailable, made.error().message());
+  if (!made) return problem(Problem::state_unavailable, made.error().message());
   const roll::Step& step = *made;
   return PlannedChange{"roll.step", "cluster", "would take a step of the roll",
                        [cluster, stored = *before, step, observed = *seen] {
