@@ -12,6 +12,7 @@ import argparse
 import contextlib
 import dataclasses
 import functools
+import json
 import pathlib
 import sys
 import time
@@ -96,7 +97,7 @@ def roll_out(fault: str) -> Rejection:
                 eventually(f"{name} runs", functools.partial(responds, traffic, name))
         statuses = [status for moment, _, status in traffic.calls if started <= moment <= ended]
         return Rejection(
-            last_line=[line for line in roll.errors().splitlines() if line.startswith("goaktctl:")][-1],
+            last_line=json.loads(roll.errors().splitlines()[-1])["detail"],
             seconds=ended - started, calls=len(statuses), failed_calls=sum(status != 200 for status in statuses),
             actors=len(traffic.actors), intact_actors=sum(has_all_calls(traffic, name) for name in traffic.actors))
 

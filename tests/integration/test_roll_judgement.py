@@ -156,7 +156,7 @@ def test_a_release_that_hangs_is_rejected(folder):
             cluster.end_command()
             assert result_of(roll, 15) == {"n1": "undone", "n0": "pending"}
         assert "handlers of the kind rolled.faulty hang" in roll.errors() and "not taken back" not in roll.errors()
-        assert f"what hangs on n1 loses its messages and unsaved state at a restart: {hanging}\n" in roll.errors()
+        assert f'what hangs on n1 loses its messages and unsaved state at a restart: {hanging}"' in roll.errors()
         eventually("the actor has failed over", lambda: calls_of(cluster.started[0], hanging))
         assert_nothing_is_lost(traffic)
 
