@@ -9,7 +9,7 @@ from support import build
 from support.admin import create_actor, get, metric, status_of
 from support.api import REQUEST_TIMEOUT_MS, Api
 from support.cluster import Cluster
-from support.collector import Collector
+from support.collector import REPLIES, Collector
 from support.findings import check_says
 from support.go_peers import string
 from support.node import Node, run_goaktd
@@ -220,16 +220,16 @@ def test_one_trace_leads_from_an_http_call_through_two_nodes_to_a_commit(folder)
 
 def test_spans_wait_for_a_collector_that_is_down_and_messages_keep_flowing(folder):
     (port,) = free_ports(1)
-    with Collector(503) as collector, start(folder, "--app.verbose=true", f"--api.listen=127.0.0.1:{port}",
-                                            f"--tracing.endpoint={collector.url}", "--tracing.sample-ratio=1") as node:
+    with Collector("unavailable") as collector, start(folder, "--app.verbose=true", f"--api.listen=127.0.0.1:{port}",
+                                                      f"--tracing.endpoint={collector.url}", "--tracing.sample-ratio=1") as node:
         node.ready()
         for _ in range(3):
             assert Api(port).post("/v1/actors/clerk/ask/google.protobuf.StringValue", "show").status == 200
         node.said("the collector does not accept spans")
-        collector.status = 200
+        collector.reply = REPLIES["accepted"]
         eventually("a request and a handler for each call", lambda: metric(node, 'goakt_spans_total{result="exported"}') == 6)
         node.said("the collector accepts spans again")
-        collector.status = 503
+        collector.reply = REPLIES["unavailable"]
         assert Api(port).post("/v1/actors/clerk/ask/google.protobuf.StringValue", "show").status == 200
         node.stop()
 

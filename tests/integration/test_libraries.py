@@ -1,4 +1,4 @@
-"""Tests what the programs assume of OpenSSL, libcurl, cpp-httplib, cctz and collectors of traces."""
+"""Tests what the programs assume of OpenSSL, libcurl, cpp-httplib and cctz."""
 
 import datetime
 import json
@@ -10,14 +10,12 @@ import pytest
 
 from support import build
 from support.activities import outcome, outcomes, start
-from support.admin import metric, request
-from support.api import Api
+from support.admin import request
 from support.certificates import NEW_KEY, make_certificate, make_loopback_certificate, openssl
-from support.collector import Collector
-from support.node import Node, run_goaktd
+from support.node import Node
 from support.ports import free_ports
 from support.service import Service, response
-from support.waiting import DEADLINE, becomes, eventually
+from support.waiting import DEADLINE, becomes
 
 # cctz 2.3 misreads the slim files of the first two.
 MISREAD = "Europe/Lisbon", "America/Nuuk"
@@ -123,56 +121,6 @@ def test_an_intermediate_authority_is_sent_by_goaktctl_and_can_be_trusted_alone(
                 check=False,
             )
             assert (listed.returncode == 0) == (authority in admitted), listed.stderr
-
-
-def traced_node(folder, collector, port):
-    return Node(folder, f"--api.listen=127.0.0.1:{port}", f"--tracing.endpoint={collector.url}", "--tracing.sample-ratio=1")
-
-
-def make_span(port):
-    Api(port).post("/v1/actors/absent/ask/google.protobuf.StringValue", "hello")
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("headers, pauses", [({"Retry-After": "3"}, [3]), ({}, [1, 1.5, 2.5])], ids=["told", "backoff"])
-def test_the_export_of_spans_waits_as_told_and_otherwise_backs_off(folder, headers, pauses):
-    (port,) = free_ports(1)
-    with Collector(503) as collector, traced_node(folder, collector, port).ready():
-        collector.reply = headers, b""
-        make_span(port)
-        eventually("the node retries", lambda: len(collector.times) > len(pauses))
-        assert all(collector.times[n + 1] - collector.times[n] >= pause for n, pause in enumerate(pauses)), collector.times
-
-
-@pytest.mark.parametrize(
-    "media_type, body, warning",
-    [
-        ("application/x-protobuf", b"\x0a\x0b\x08\x01\x12\x07too old", "the collector has rejected some spans"),
-        ("text/html", b"<html>Sign in", "the collector does not accept spans"),
-    ],
-    ids=["partial", "page"],
-)
-def test_a_span_that_is_rejected_with_status_200_counts_as_dropped(folder, media_type, body, warning):
-    (port,) = free_ports(1)
-    with Collector() as collector, traced_node(folder, collector, port).ready() as node:
-        collector.reply = {"Content-Type": media_type}, body
-        make_span(port)
-        becomes(lambda: metric(node, 'goakt_spans_total{result="dropped"}'), 1)
-        node.said(warning)
-
-
-@pytest.mark.parametrize("status", [400, 503])
-def test_the_reason_of_a_collector_for_a_failure_is_logged(folder, status):
-    (port,) = free_ports(1)
-    with Collector(status) as collector, traced_node(folder, collector, port).ready() as node:
-        collector.reply = {"Content-Type": "application/x-protobuf"}, b"\x08\x03\x12\x0eunknown tenant"
-        make_span(port)
-        assert node.said("the collector does not accept spans")[0]["error"] == f"HTTP status {status}: unknown tenant"
-
-
-def test_a_header_that_no_export_could_send_stops_the_start():
-    checked = run_goaktd("config", "check", "--tracing.headers=Transfer-Encoding=chunked")
-    assert checked.returncode == 78 and "Transfer-Encoding must be left to the client" in checked.stderr
 
 
 @pytest.mark.parametrize("style", ["fat", "slim"])

@@ -3,7 +3,7 @@ import subprocess
 
 from support import build
 from support.api import Api
-from support.collector import Collector
+from support.collector import REPLIES, Collector
 from support.node import Node, run_goaktd
 from support.ports import free_ports
 from support.service import Service
@@ -31,12 +31,12 @@ def test_the_tracing_endpoint_needs_no_port(folder):
 
 def test_spans_reach_a_collector_whose_url_has_a_host_name_and_a_token(folder):
     (port,) = free_ports(1)
-    with Collector(503) as collector, Node(folder, f"--api.listen=127.0.0.1:{port}", "--tracing.sample-ratio=1",
-                                           f"--tracing.endpoint=http://localhost:{collector.server_port}/otlp?token=abc") as node:
+    with Collector("unavailable") as collector, Node(folder, f"--api.listen=127.0.0.1:{port}", "--tracing.sample-ratio=1",
+                                                     f"--tracing.endpoint=http://localhost:{collector.server_port}/otlp?token=abc") as node:
         node.ready()
         Api(port).post("/v1/actors/absent/ask/google.protobuf.StringValue", "hello")
         assert "token" not in str(node.said("the collector does not accept spans"))
-        collector.status = 200
+        collector.reply = REPLIES["accepted"]
         assert eventually("the spans arrive", lambda: collector.requests)[0][0] == "/otlp/v1/traces?token=abc"
 
 

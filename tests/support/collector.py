@@ -1,7 +1,8 @@
-"""An endpoint for OTLP over HTTP. OpenTelemetry's own decoder reads what it receives."""
+"""An endpoint for OTLP over HTTP. It repeats the replies of a real collector, and OpenTelemetry's own decoder reads what it receives."""
 import base64
 import http.server
 import json
+import pathlib
 import subprocess
 import threading
 import time
@@ -9,32 +10,34 @@ import time
 from support.go_peers import peer_program
 from support.waiting import DEADLINE
 
+# By the outcome of the request. test_otlp_collector.py compares them with those of the OpenTelemetry Collector.
+REPLIES = json.loads((pathlib.Path(__file__).parent / "collector_replies.json").read_text(encoding="utf-8"))
+
 
 class Collector(http.server.ThreadingHTTPServer):
-    """Responds with `status`, and keeps the requests that it has accepted."""
+    """Responds with `reply`, and keeps the requests that it has accepted."""
 
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_POST(self):  # pylint: disable=invalid-name
             body = self.rfile.read(int(self.headers["Content-Length"]))
-            status = self.server.status
-            if status == 200:
+            reply = self.server.reply
+            if reply["status"] == 200:
                 self.server.requests.append((self.path, self.headers, body))
             self.server.times.append(time.monotonic())
-            headers, reply = self.server.reply
-            self.send_response(status)
-            for name, value in {**headers, "Content-Length": str(len(reply))}.items():
+            content = bytes.fromhex(reply["body"])
+            self.send_response(reply["status"])
+            for name, value in {**reply["headers"], "Content-Length": str(len(content))}.items():
                 self.send_header(name, value)
             self.end_headers()
-            self.wfile.write(reply)
+            self.wfile.write(content)
 
         def log_message(self, *_):
             pass
 
-    def __init__(self, status=200):
+    def __init__(self, outcome="accepted"):
         super().__init__(("127.0.0.1", 0), self.Handler)
         self.url = f"http://127.0.0.1:{self.server_port}"
-        self.status = status
-        self.reply = {}, b""  # headers and body
+        self.reply = REPLIES[outcome]
         self.requests = []
         self.times = []  # of all requests
         threading.Thread(target=self.serve_forever, daemon=True).start()
