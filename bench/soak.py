@@ -1,8 +1,9 @@
-"""PYTHONPATH=tests /usr/bin/python3 bench/soak.py [--build DIR] [--minutes N] [--rate N] [--replace-every SECONDS]
+"""PYTHONPATH=tests /usr/bin/python3 bench/soak.py [--build DIR] [--minutes N] [--rate N] [--replace-every SECONDS | --fixed]
 
 Runs three nodes on PostgreSQL under a light mixed load, and judges whether their heap, descriptors, connections and tables level off.
 One node is kept. The others are replaced in turn, alternately after a stop and after a kill. The heap is the anonymous resident memory
 of the kept node. A kill leaves empty rows for up to 20 minutes, which would look like growth, so `state prune` precedes each replacement.
+With --fixed, the calls go to a fixed set of names and no node is replaced, so whatever grows is a leak.
 Requires a build with the plugins of the tests, and about an hour for a meaningful verdict.
 """
 import argparse
@@ -24,6 +25,8 @@ from support.postgres import ChildPostgres
 
 SAMPLE_INTERVAL = 30
 GRAINS = 20
+# Each of these is deactivated between its calls, at up to eight rounds a second.
+RARE_GRAINS = 1000
 # A figure is level if its median in the last quarter exceeds that in the second quarter by at most this share, plus its unit's slack.
 TOLERANCE = 0.1
 SLACK = {"rows": 30, "bytes": 64 << 10, "heap": 0, "descriptors": 4, "connections": 2}
@@ -32,19 +35,20 @@ TOMBSTONE_LIFE = 3600
 OVERDUE_TOMBSTONES = "SELECT count(*) FROM goakt.tombstones WHERE expires < now() - interval '2 minutes'"
 
 
-def calls_of(number):
+def calls_of(number, is_fixed):
     """Returns the grain, the type, the message and the headers of each call of one round."""
     known, key = number % GRAINS, {"Idempotency-Key": str(number)}
+    rare = number % RARE_GRAINS if is_fixed else number
     return (
         # An event, which a projection adds up.
         (f"source/{known}", "google.protobuf.Int32Value", 1, key),
         # A postponed reminder, and an event.
         (f"cart/{known}", "shop.Add", {"article": "tea"}, key),
         # A message to a new name, whose indexed state expires after its reminder has sent another message.
-        ("whole.source/TIME_TO_LIVE", "whole.Step", {"feature": "TIME_TO_LIVE"}, {}),
+        *(() if is_fixed else [("whole.source/TIME_TO_LIVE", "whole.Step", {"feature": "TIME_TO_LIVE"}, {})]),
         # A new name with a history, but without a state.
-        (f"source/once-{number}", "google.protobuf.Int32Value", 1, key),
-        (f"cart/unknown-{number}", "shop.GetCart", {}, {}),
+        (f"source/once-{rare}", "google.protobuf.Int32Value", 1, key),
+        (f"cart/unknown-{rare}", "shop.GetCart", {}, {}),
         # This keeps the carts from getting full.
         (f"cart/{number // 7 % GRAINS}", "shop.Expire", {}, {}))
 
@@ -60,7 +64,8 @@ def fill_caches(node):
 
 
 class Soak:
-    def __init__(self, cluster, database):
+    def __init__(self, cluster, database, is_fixed):
+        self.is_fixed = is_fixed
         self.cluster, self.database, self.kept = cluster, database, cluster.started[0]
         self.tables = database.sql("SELECT tablename FROM pg_tables WHERE schemaname = 'goakt' ORDER BY 1").split()
         self.began, self.ended = time.monotonic(), threading.Event()
@@ -86,7 +91,7 @@ class Soak:
         node = self.cluster.started[number % 3]
         if request(node, "GET", "/readyz")[0] != 200:
             node = self.kept
-        for grain, name, message, headers in calls_of(number):
+        for grain, name, message, headers in calls_of(number, self.is_fixed):
             body = {"type": name, "message": message, "timeoutMs": 3000}
             self.statuses[request(node, "POST", f"/v1/grains/{grain}/ask", body, headers=headers)[0]] += 1
 
@@ -117,7 +122,9 @@ class Soak:
         self.say(f"{' '.join(shown)} bytes={total} responses={dict(self.statuses)}")
 
     def run(self, options):
-        steps = (self.call, 1 / options.rate), (self.replace, options.replace_every), (self.sample, SAMPLE_INTERVAL)
+        steps = [(self.call, 1 / options.rate), (self.sample, SAMPLE_INTERVAL)]
+        if not self.is_fixed:
+            steps.append((self.replace, options.replace_every))
         threads = [threading.Thread(target=self.repeat, args=step) for step in steps]
         for thread in threads:
             thread.start()
@@ -158,6 +165,7 @@ def main():
     add("--minutes", metavar="N", type=float, default=65, help="the duration, at least 3 (default: 65)")
     add("--rate", metavar="N", type=float, default=1, help="rounds of six calls per second (default: 1)")
     add("--replace-every", metavar="SECONDS", type=float, default=240, help="the time between replacements (default: 240)")
+    add("--fixed", action="store_true", help="call a fixed set of names, and replace no node")
     options = parser.parse_args()
     build.folder = options.build
     with tempfile.TemporaryDirectory(prefix="goakt-") as name, contextlib.ExitStack() as stack:
@@ -175,7 +183,7 @@ def main():
                 fill_caches(cluster.started[0])
         cluster.settled()
         projections.total(cluster.started[0])  # The tables exist once a call has succeeded.
-        soak = Soak(cluster, database)
+        soak = Soak(cluster, database, options.fixed)
         soak.run(options)
         soak.judge()
     return bool(soak.failures)
