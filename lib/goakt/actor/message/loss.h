@@ -29,6 +29,10 @@ struct Loss {
   std::string reason = {};
   // The number of actors for which it stands; see shorten().
   std::uint64_t count = 1;
+  // The actor has failed on probation (actor/ports/probation.h), and gives up what it has changed
+  // since its arrival. That needs no consent, because it would lose more by staying. Only the node
+  // that it leaves knows this.
+  bool is_way_back = false;
 
   // Returns true for the losses that need an operator's consent.
   bool concerns_state() const { return kind == Kind::state || kind == Kind::child; }

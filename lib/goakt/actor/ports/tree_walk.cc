@@ -4,7 +4,6 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/actor/message/way_back.h"
 #include "goakt/actor/ports/belongings.h"
 #include "goakt/actor/ports/departure.h"
 #include "goakt/actor/ports/local_actors.h"
@@ -72,7 +71,10 @@ Result<Belongings> save_actor(Cell& cell, const std::string& path, const TreeMov
   } else if (way_back.snapshot) {
     departure.snapshot = std::move(way_back.snapshot);
     departure.has_state = way_back.is_outdated;
-    if (departure.has_state) lose(std::string(kWayBackReason));
+    if (departure.has_state)
+      losses.push_back({.what = path,
+                        .reason = "it goes back to the snapshot that it had before the update",
+                        .is_way_back = true});
   } else if (has_failed(cell)) {
     departure.snapshot.reset();
     departure.has_state = !is_stateless(cell);

@@ -1,6 +1,5 @@
 #include "goakt/cluster/placement/mover.h"
 
-#include "goakt/actor/message/way_back.h"
 #include "goakt/base/assert.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
@@ -321,7 +320,7 @@ coro::Task<Result<Mover::Stopped>> Mover::stop(Batch& batch, const std::string& 
     std::vector<Loss> refused = losses;
     std::erase_if(refused, [&](const Loss& loss) {
       return !requires_lossless &&
-             (accepts_losses || is_last_resort || !loss.concerns_state() || is_way_back(loss));
+             (accepts_losses || is_last_resort || !loss.concerns_state() || loss.is_way_back);
     });
     if (!refused.empty())
       return fail(ErrorCode::invalid_argument, "the move would lose " + describe_losses(refused));
