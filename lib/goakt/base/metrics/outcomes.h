@@ -70,13 +70,7 @@ struct KindOutcomes {
   static constexpr std::chrono::seconds kHangingAfter{3};
   static constexpr std::chrono::minutes kRecent{2};
   static constexpr std::size_t kMaxSources = 3;
-
-  // Returns the beginning of an error, which ends with a whole character.
-  static std::string shortened(std::string_view error) {
-    std::size_t size = std::min<std::size_t>(error.size(), 1'024);
-    while (size > 0 && size < error.size() && (error[size] & 0xc0) == 0x80) --size;
-    return std::string(error.substr(0, size));
-  }
+  static constexpr std::size_t kMaxErrorBytes = 1'024;
 
   std::string kind = {};  // that of a grain or projection is in lower case
   KindType type = KindType::actor;

@@ -1,5 +1,6 @@
 #include "goakt/durable/activities/activity_kind.h"
 
+#include "goakt/base/metrics/valid_text.h"
 #include "goakt/actor/internal/system.h"
 
 #include <algorithm>
@@ -33,7 +34,7 @@ void ActivityKind::Slot::report(AttemptEnd end, Duration duration, std::string_v
   if (has_responded) failures.reset();
   if (!has_failed) return;
   failures = Failures{failures ? failures->first : now, now, std::string(error)};
-  kind_.last_error_ = KindOutcomes::shortened(error);
+  kind_.last_error_ = metrics::valid_text(error, KindOutcomes::kMaxErrorBytes);
 }
 
 ActivityKind::Ticket::~Ticket() {

@@ -1,5 +1,6 @@
 #include "goakt/remote/wire/member_requests.h"
 
+#include "goakt/base/metrics/valid_text.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/metrics/plausible_work.h"
@@ -78,7 +79,7 @@ Outcomes read_kind_outcomes(const goaktd::v1::OutcomesResponse& answer) {
                         one.suspended(),
                         one.hanging(),
                         one.waiting(),
-                        KindOutcomes::shortened(one.last_error()),
+                        metrics::valid_text(one.last_error(), KindOutcomes::kMaxErrorBytes),
                         {one.sources().begin(), one.sources().end()}});
   }
   return outcomes;

@@ -1,5 +1,7 @@
 #include "goakt/actor/internal/cell/failure_log.h"
 
+#include "goakt/base/metrics/valid_text.h"
+
 #include <algorithm>
 #include <functional>
 #include <utility>
@@ -16,7 +18,7 @@ bool is_recent_failure(TimePoint at, TimePoint now) {
 
 void FailureLog::add(Cause cause, std::string_view source, std::string_view error, TimePoint now) {
   const std::uint64_t id = std::hash<std::string_view>()(source);
-  std::string text = KindOutcomes::shortened(error);
+  std::string text = metrics::valid_text(error, KindOutcomes::kMaxErrorBytes);
   MutexLock lock(mutex_);
   ++(counts_.*cause);
   last_error_.swap(text);
@@ -32,7 +34,7 @@ void FailureLog::add_restart() {
 
 void FailureLog::extend_streak(const Pid& actor, std::uint64_t processed, std::string_view error,
                                TimePoint now) {
-  Streak streak{actor, 1, processed, now, KindOutcomes::shortened(error)};
+  Streak streak{actor, 1, processed, now, metrics::valid_text(error, KindOutcomes::kMaxErrorBytes)};
   MutexLock lock(mutex_);
   if (const auto former = std::ranges::find(streaks_, actor, &Streak::actor);
       former != streaks_.end()) {
