@@ -284,14 +284,20 @@ OrProblem<OperationPtr> Drainer::begin(DrainRequest request) {
   return started;
 }
 
+coro::Task<> Drainer::await_starting_actors(Duration limit, std::stop_token stop) const {
+  coro::Strand& strand = coro::Strand::current();
+  const TimePoint deadline = time_after(strand.now(), limit);
+  while (deps_.placement.is_starting_actors() && deps_.system.is_running() &&
+         !stop.stop_requested() && strand.now() < deadline)
+    co_await strand.sleep(kDrainPollInterval);
+}
+
 coro::Task<Status> Drainer::drain(Operation& operation, const DrainRequest& request,
                                   cluster::LossReport& losses) {
   // Actors that were accepted before the cordon belong to the plan.
   coro::Strand& strand = coro::Strand::current();
   const TimePoint began = strand.now();
-  while (deps_.placement.is_starting_actors() && !operation.is_cancelled() &&
-         strand.now() - began < request.limits.grace)
-    co_await strand.sleep(kDrainPollInterval);
+  co_await await_starting_actors(request.limits.grace, operation.stop_token());
   const GrainAccess grains(deps_.system);
   const std::size_t active_grains = request.to.empty() ? grains.count() : 0;
   cluster::MoveJob job = job_for(request);

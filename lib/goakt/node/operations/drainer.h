@@ -11,6 +11,7 @@
 
 #include <atomic>
 #include <cstddef>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -63,6 +64,8 @@ class GOAKT_INTERNAL_API Drainer {
   std::size_t count_movable_actors() const;
   // Returns a plan without steps, which has the `earlier` losses and those of a stop at this time.
   cluster::Plan forecast_stop(cluster::LossReport earlier = {}) const;
+  // Waits until the actors that this node has accepted have started, for `limit` at most.
+  coro::Task<> await_starting_actors(Duration limit, std::stop_token stop) const;
   // Cancels the drain that is running, without waiting for it.
   void cancel();
   // Ends the drain that is running, unless that of a shutdown.

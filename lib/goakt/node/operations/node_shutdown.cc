@@ -14,7 +14,6 @@
 #include "goakt/node/operations/move_operation.h"
 
 #include <algorithm>
-#include <chrono>
 #include <cstdint>
 #include <functional>
 
@@ -72,10 +71,8 @@ coro::Task<> NodeShutdown::prepare() {
   const bool has_drained_grains = had_grains && grains.count() == 0;
   co_await state_.enter(cluster::NodeState::leaving, cause);
   // A tree that was accepted just before must have arrived when the snapshots are stored.
-  const TimePoint deadline = time_after(deps_.clock.now(), grace_before_storing(deps_.settings()));
-  while (deps_.placement.is_starting_actors() && deps_.system.is_running() &&
-         deps_.clock.now() < deadline)
-    co_await coro::Strand::current().sleep(std::chrono::milliseconds(5));
+  const Duration grace = grace_before_storing(deps_.settings());
+  co_await drainer_.await_starting_actors(grace, std::stop_token());
 
   // Clients need time to finish their requests, and to fetch the result of the operation.
   const Duration linger = deps_.settings().get(config::kShutdownLinger);
