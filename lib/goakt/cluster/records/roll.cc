@@ -5,6 +5,18 @@
 #include <array>
 #include <cstddef>
 
+namespace goakt {
+
+static void record_fields(records::Is<OutcomeCounts> auto& counts, auto field) {
+  field(1, counts.handled);
+  field(2, counts.failed_messages);
+  field(3, counts.failed_starts);
+  field(4, counts.failed_restores);
+  field(5, counts.restarts);
+}
+
+}  // namespace goakt
+
 namespace goakt::records {
 
 static void record_fields(Is<RolledNode> auto& node, auto field) {
@@ -20,11 +32,6 @@ static void record_fields(Is<RollFailure> auto& failure, auto field) {
   field(1, failure.code);
   field(2, failure.detail);
   field(3, failure.hint);
-}
-
-static void record_fields(Is<Attempts> auto& attempts, auto field) {
-  field(1, attempts.all);
-  field(2, attempts.failed);
 }
 
 static void record_fields(Is<OldStore> auto& store, auto field) {

@@ -2,6 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/base/metrics/outcomes.h"
 #include "goakt/cluster/records/kind.h"
 
 #include <cstdint>
@@ -75,18 +76,11 @@ struct RollFailure {
   bool operator==(const RollFailure&) const = default;
 };
 
-struct Attempts {
-  std::uint64_t all = 0;
-  std::uint64_t failed = 0;
-
-  bool operator==(const Attempts&) const = default;
-};
-
 // What a roll remembers about one kind.
 struct KindTrial {
   // The counts of the two versions when the roll began to watch the current node.
-  Attempts old_mark = {};
-  Attempts new_mark = {};
+  OutcomeCounts old_mark = {};
+  OutcomeCounts new_mark = {};
   // The new version has handled messages, and was not worse.
   bool has_passed = false;
   // Handlers of the old version have been seen to hang.

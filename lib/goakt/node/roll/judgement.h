@@ -1,9 +1,12 @@
 #pragma once
 
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/metrics/outcomes.h"
 #include "goakt/cluster/records/roll.h"
 
+#include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -11,10 +14,12 @@
 // Compares the new version of an application with the old one. All functions are pure.
 namespace goakt::roll {
 
+// How long a watch lasts if its result is clear, unless an operator says otherwise.
+inline constexpr std::chrono::seconds kUsualWatch{3};
+
 // One kind on all nodes of one version.
 struct KindTotals {
-  records::Attempts attempts = {};  // since these nodes have started
-  std::uint64_t failed_starts = 0;  // also because of a snapshot
+  OutcomeCounts counts = {};  // since these nodes have started
   std::uint64_t actors = 0;
   std::uint64_t hanging = 0;
   std::string last_error = {};
@@ -26,16 +31,23 @@ using Trials = std::map<std::string, records::KindTrial>;
 
 GOAKT_INTERNAL_API void add_outcomes(Totals& totals, const Outcomes& of_node);
 
-// Sentences that name a kind. Each is empty if no kind is concerned.
-struct Verdict {
+GOAKT_INTERNAL_API bool has_actors(const Totals& totals);
+
+// What one comparison has found. The sentences name a kind, and are empty if none is concerned.
+struct GOAKT_INTERNAL_API Verdict {
   // The new version fails more often than chance explains.
   std::string worse = {};
   // The evidence is thin. It counts if it is still there when the watch has lasted longer.
   std::string suspicion = {};
-  // The suspicion rests on more than one failure of a kind, or on a handler that still hangs.
-  bool is_suspicion_firm = false;
   // The new version has actors of a busy kind that have had few messages yet.
   bool awaits_messages = false;
+  // Neither version has an actor.
+  bool is_empty = false;
+
+  // These end a watch that has lasted for `watched`, and is to last for `stable`. The first returns
+  // an empty text unless the version is rejected.
+  std::string rejection_after(Duration watched, Duration stable) const;
+  bool passes_after(Duration watched, Duration stable) const;
 };
 
 // Begins a watch. What has happened before counts only for the kinds that have not passed yet.
@@ -49,6 +61,11 @@ GOAKT_INTERNAL_API void note_passed(Trials& trials, const Totals& new_version);
 // Returns how many of a kind's actors the new version gets for its trial.
 constexpr std::uint64_t share_of(std::uint64_t actors) {
   return actors < 20 ? std::uint64_t{actors != 0} : actors / 20;
+}
+
+// Returns how many of a cluster's nodes a rejection may take out of service.
+constexpr std::size_t most_taken_out(std::size_t nodes) {
+  return nodes / 2;
 }
 
 }  // namespace goakt::roll

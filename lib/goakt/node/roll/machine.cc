@@ -3,6 +3,8 @@
 #include "goakt/base/assert.h"
 #include "goakt/base/formats/percent_encoding.h"
 #include "goakt/node/roll/judgement.h"
+#include "goakt/node/roll/transition.h"
+#include "goakt/node/roll/way_back.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -15,53 +17,8 @@ namespace {
 
 // A drained node returns to service if another member is in the way for this long.
 constexpr std::chrono::seconds kPatienceWhileDrained{2};
-// A watch lasts this much longer if it has no clear result. By then, a handler counts as hanging.
-constexpr Duration kLongerWatch = KindOutcomes::kHangingAfter + std::chrono::seconds(2);
 // The name in Input::ignored that switches the judgement off.
 constexpr std::string_view kComparison = "comparison";
-// A client reports this if its drain has left only actors whose moves have timed out.
-constexpr std::string_view kHandlersHang = "handlers-hang";
-
-// What keeps a roll from its next state. The detail is empty if nothing does.
-struct Obstacle {
-  std::string detail = {};
-  std::string hint = {};
-
-  explicit operator bool() const { return !detail.empty(); }
-};
-
-bool is_serving(const SeenMember& member) {
-  return member.state == "active" || member.state == "cordoned";
-}
-
-bool may_be_updated(const RolledNode& node) {
-  return node.progress != NodeProgress::pending && node.progress != NodeProgress::undone;
-}
-
-bool has_new_process(const RolledNode& node) {
-  return node.progress == NodeProgress::restarted || node.progress == NodeProgress::done;
-}
-
-// Returns null if no member of that name is present.
-const SeenMember* find_present(const Observation& seen, const std::string& name) {
-  const auto found = std::ranges::find_if(seen.members, [&](const SeenMember& member) {
-    return member.name == name && member.state != "failed";
-  });
-  return found == seen.members.end() ? nullptr : &*found;
-}
-
-// A drain ends with its process, so a later one of the same node is not the roll's.
-bool is_held(const RolledNode& node, const Observation& seen) {
-  const SeenMember* const member = find_present(seen, node.name);
-  return node.is_held && member != nullptr && member->birthdate == node.birthdate;
-}
-
-std::vector<std::string> held_nodes(const Roll& roll, const Observation& seen) {
-  std::vector<std::string> names;
-  for (const RolledNode& node : roll.nodes)
-    if (is_held(node, seen)) names.push_back(node.name);
-  return names;
-}
 
 // The node may have restarted before the client's drain has reached it.
 void follow_drained_process(Roll& roll, const Observation& seen) {
@@ -73,12 +30,12 @@ void follow_drained_process(Roll& roll, const Observation& seen) {
 }
 
 // One call of advance().
-class Transition {
+class Advance : Transition {
  public:
-  Transition(Roll roll, const Observation& seen, const Input& input)
-      : step_{.roll = std::move(roll)}, seen_(seen), in_(input) {}
+  Advance(Step& step, const Observation& seen, const Input& input)
+      : Transition(step, seen, input) {}
 
-  Step make() && {
+  void make() {
     if (roll_.run == in_.run)
       proceed();
     else if (!in_.is_first || has_other_run_continued())
@@ -90,44 +47,21 @@ class Transition {
     else
       begin();
     if (roll_.state == RollState::taking_back) step_.targets = old_members();
-    return std::move(step_);
   }
 
  private:
   // -- What is known
-
-  RolledNode& node() {
-    const auto found = std::ranges::find(roll_.nodes, roll_.node, &RolledNode::name);
-    GOAKT_ASSERT(found != roll_.nodes.end());
-    return *found;
-  }
-
-  const SeenMember* member() const { return find_present(seen_, roll_.node); }
-
-  bool has_report() const { return in_.reported_turn == roll_.turn; }
 
   // A run that waits for the command of another reports the turn of that command.
   bool has_other_run_continued() const {
     return in_.reported_turn != 0 && !(has_report() && roll_.is_unfinished());
   }
 
-  bool has_failed() const { return !in_.report.code.empty(); }
-
   bool ignores(std::string_view check) const { return std::ranges::count(in_.ignored, check) != 0; }
 
   std::size_t count_present() const {
     return seen_.members.size() - static_cast<std::size_t>(std::ranges::count(
                                       seen_.members, "failed", &SeenMember::state));
-  }
-
-  // The active members that run the old version.
-  std::vector<std::string> old_members() const {
-    std::vector<std::string> names;
-    for (const RolledNode& one : roll_.nodes)
-      if (const SeenMember* const found = find_present(seen_, one.name);
-          !may_be_updated(one) && found != nullptr && found->state == "active")
-        names.push_back(one.name);
-    return names;
   }
 
   // Of the nodes that have the new version or, if that is false, the old one.
@@ -140,14 +74,16 @@ class Transition {
     return sum;
   }
 
-  Verdict compare() {
+  Verdict compare(const Totals& of_new) {
+    const Totals of_old = totals(false);
     // Without its counts, the old version would seem better than it is.
     const auto is_silent = [this](const RolledNode& one) {
       const SeenMember* const found = find_present(seen_, one.name);
       return !has_new_process(one) && found != nullptr && !found->responds;
     };
-    if (ignores(kComparison) || std::ranges::any_of(roll_.nodes, is_silent)) return {};
-    return judge(roll_.kinds, totals(false), totals(true));
+    if (ignores(kComparison) || std::ranges::any_of(roll_.nodes, is_silent))
+      return {.is_empty = !has_actors(of_old) && !has_actors(of_new)};
+    return judge(roll_.kinds, of_old, of_new);
   }
 
   // `exempt` may be out of service.
@@ -173,11 +109,8 @@ class Transition {
       return {"only " + std::to_string(count_present()) + " of " + std::to_string(roll_.members) +
               " members are present; if that is intended, use --members " +
               std::to_string(count_present())};
-    // The drain decides whether enough members are active, and causes "cordoned" if it is forced.
-    // Whether a broken kind is the fault of the new version is for the judgement to say.
     for (const CriticalFinding& finding : seen_.findings)
-      if (finding.check != "cordoned" && finding.check != "kind-broken" &&
-          !(is_exempt_down && finding.check == "failed") && !ignores(finding.check))
+      if (!(is_exempt_down && finding.failed_member == exempt) && !ignores(finding.check))
         return {"the check reports " + finding.check + ": " + finding.detail};
     return {};
   }
@@ -191,66 +124,6 @@ class Transition {
              (found.birthdate == one.birthdate && found.state == "failed")))
           return one.name + " has crashed or was restarted after its update";
     return {};
-  }
-
-  // -- Changes
-
-  void enter(RollState state) {
-    roll_.state = state;
-    roll_.since = seen_.now;
-    ++roll_.turn;
-  }
-
-  void stop(RollFailure failure) {
-    roll_.failure = std::move(failure);
-    // Until the next run, an operator may drain what is in service.
-    for (RolledNode& one : roll_.nodes)
-      one.is_held = is_held(one, seen_) && !is_serving(*find_present(seen_, one.name));
-    enter(RollState::stopped);
-  }
-
-  // Without a way back, it only stops the roll.
-  void fail_update(RollFailure failure) {
-    if (in_.undoes) return reject(std::move(failure.detail));
-    stop(std::move(failure));
-  }
-
-  void reject(std::string reason) {
-    roll_.rejection = std::move(reason);
-    enter(RollState::rejecting);
-  }
-
-  void wait(const std::string& goal, const Obstacle& obstacle) {
-    step_.waits_for = goal + ": " + obstacle.detail;
-    const Duration granted = roll_.state == RollState::settling ? in_.stable : Duration();
-    if (in_.wait_timeout == Duration() || seen_.now - roll_.since - granted < in_.wait_timeout)
-      return;
-    RollFailure failure{"wait-timeout", "gave up waiting for " + std::exchange(step_.waits_for, {}),
-                        obstacle.hint};
-    if (roll_.state == RollState::restarting || roll_.state == RollState::settling)
-      return fail_update(std::move(failure));
-    stop(std::move(failure));
-  }
-
-  void hold(RollState state) {
-    node().is_held = true;
-    node().birthdate = member()->birthdate;
-    enter(state);
-  }
-
-  void release() {
-    if (is_held(node(), seen_)) step_.releases.push_back(roll_.node);
-  }
-
-  // The deadline also outlasts a failure, because ssh can fail while its remote command continues.
-  void run_command(RollState state) {
-    if (const SeenMember* const found = member()) {
-      node().is_held = is_held(node(), seen_);
-      node().birthdate = found->birthdate;
-      node().host = found->host;
-    }
-    roll_.command_deadline = seen_.now + in_.exec_timeout;
-    enter(state);
   }
 
   // -- The first step of a run
@@ -371,16 +244,8 @@ class Transition {
         return watch();
       case RollState::verifying:
         return has_report() ? end_verification() : void();
-      case RollState::rejecting:
-        return choose_way_back();
-      case RollState::taking_back:
-        return has_report() ? end_taking_back() : void();
-      case RollState::undoing:
-        return has_report() ? end_undo() : void();
-      case RollState::returning:
-        return await_old_version();
       default:
-        return;
+        return go_back(step_, seen_, in_);
     }
   }
 
@@ -416,7 +281,7 @@ class Transition {
     }
     // The drain has given the updated nodes more work than their share. After that of the last old
     // node, nothing runs at the same time to compare them with.
-    if (const Verdict verdict = compare(); !verdict.worse.empty() && !old_members().empty())
+    if (const Verdict verdict = compare(totals(true)); !verdict.worse.empty() && !old_members().empty())
       return reject(verdict.worse);
     Obstacle obstacle = find_obstacle(roll_.node);
     if (!obstacle && !in_.is_forced && member()->state != "drained")
@@ -437,26 +302,6 @@ class Transition {
     enter(RollState::restarting);
   }
 
-  bool is_replaced() { return member() != nullptr && member()->birthdate > node().birthdate; }
-
-  void accept_process(NodeProgress progress) {
-    node().progress = progress;
-    node().birthdate = member()->birthdate;
-    node().is_held = false;
-    roll_.command_deadline = {};
-  }
-
-  // A command may return before the restart, which must then begin by its deadline.
-  bool has_restarted_nothing() const {
-    return member() != nullptr && member()->responds && member()->state != "leaving" &&
-           seen_.now >= roll_.command_deadline;
-  }
-
-  Obstacle missing_process() const {
-    if (member() == nullptr) return {"it is not a member", "start " + roll_.node};
-    return {"the old process is still a member"};
-  }
-
   void await_new_process() {
     if (is_replaced()) {
       accept_process(NodeProgress::restarted);
@@ -471,28 +316,23 @@ class Transition {
   }
 
   void watch() {
-    const Totals of_old = totals(false), of_new = totals(true);
-    const Verdict verdict = compare();
-    if (!verdict.worse.empty()) return reject(verdict.worse);
-    Obstacle obstacle = find_obstacle({});
-    if (!obstacle && seen_.are_partitions_moving)
-      obstacle.detail = "partitions of the registry are moving";
+    const Totals of_new = totals(true);
+    const Verdict verdict = compare(of_new);
     const bool is_watching = roll_.state == RollState::watching;
     // A hanging version may also keep the cluster from settling.
     const Duration watched = seen_.now - (is_watching ? roll_.watched_since : roll_.since);
-    const bool is_overdue = watched - kLongerWatch >= in_.stable;
-    if (is_overdue && !verdict.suspicion.empty()) return reject(verdict.suspicion);
+    if (std::string reason = verdict.rejection_after(watched, in_.stable); !reason.empty())
+      return reject(std::move(reason));
+    Obstacle obstacle = find_obstacle({});
+    if (!obstacle && seen_.are_partitions_moving)
+      obstacle.detail = "partitions of the registry are moving";
     if (obstacle) {
       // The time of the state is kept, so that a cluster that never settles ends the wait.
       roll_.state = RollState::settling;
       return wait("the cluster to settle", obstacle);
     }
     if (!is_watching) return begin_watch();
-    const auto has_actors = [](const auto& entry) { return entry.second.actors != 0; };
-    const bool is_empty =
-        std::ranges::none_of(of_old, has_actors) && std::ranges::none_of(of_new, has_actors);
-    if (watched < (is_empty ? in_.stable / 10 : in_.stable) ||
-        (!is_overdue && (verdict.awaits_messages || !verdict.suspicion.empty()))) {
+    if (!verdict.passes_after(watched, in_.stable)) {
       step_.waits_for = "the cluster to stay settled";
       return;
     }
@@ -533,110 +373,6 @@ class Transition {
     roll_.node = next->name;
     enter(RollState::checking);
   }
-
-  // -- The way back
-
-  bool has_work_to_take_back(const RolledNode& one) const {
-    const SeenMember* const found = find_present(seen_, one.name);
-    return may_be_updated(one) && !one.is_taken_back && found != nullptr && found->responds &&
-           is_serving(*found);
-  }
-
-  void take_back(RolledNode& one) {
-    roll_.node = one.name;
-    one.is_taken_back = true;
-    hold(RollState::taking_back);
-  }
-
-  // No finding stops this, because the new version is the likely cause.
-  void choose_way_back() {
-    // An old node that was drained for its update is needed again.
-    for (RolledNode& one : roll_.nodes) {
-      if (may_be_updated(one) || !is_held(one, seen_)) continue;
-      one.is_held = false;
-      return step_.releases.push_back(one.name);
-    }
-    const auto loaded = std::ranges::find_if(
-        roll_.nodes, [this](const RolledNode& one) { return has_work_to_take_back(one); });
-    const auto is_out = [this](const RolledNode& one) {
-      const SeenMember* const found = find_present(seen_, one.name);
-      return found == nullptr || !is_serving(*found);
-    };
-    // At least half of the nodes stay in service.
-    const auto out = static_cast<std::size_t>(std::ranges::count_if(roll_.nodes, is_out));
-    if (loaded != roll_.nodes.end() && !old_members().empty() && out < roll_.nodes.size() / 2)
-      return take_back(*loaded);
-    if (!seen_.stored_rest) {
-      step_.needs_stored_rest = true;
-      step_.waits_for = "the search for data that the old version cannot read";
-      return;
-    }
-    if (!seen_.stored_rest->empty()) keep_stored_rest(*seen_.stored_rest);
-    if (!in_.undoes || !roll_.rest.empty()) return stop_rejected();
-
-    auto next = std::ranges::find_if(
-        roll_.nodes, [&](const RolledNode& one) { return may_be_updated(one) && is_out(one); });
-    if (next == roll_.nodes.end()) next = std::ranges::find_if(roll_.nodes, may_be_updated);
-    if (next == roll_.nodes.end()) return enter(RollState::undone);
-    if (has_work_to_take_back(*next)) return take_back(*next);
-    roll_.node = next->name;
-    run_command(RollState::undoing);
-  }
-
-  // Only the updated nodes can serve it. They get no other work, because they are unproven.
-  void keep_stored_rest(const std::vector<std::string>& lines) {
-    roll_.rest.insert(roll_.rest.end(), lines.begin(), lines.end());
-    step_.releases = held_nodes(roll_, seen_);
-    for (RolledNode& one : roll_.nodes) one.is_held = false;
-  }
-
-  void stop_rejected() {
-    std::string detail = roll_.rejection;
-    for (const std::string& line : roll_.rest) detail += "; not taken back: " + line;
-    for (const RolledNode& one : roll_.nodes)
-      if (has_work_to_take_back(one))
-        detail += "; " + one.name + " keeps its work, because too few old members remain";
-    stop({"rejected", std::move(detail),
-          roll_.rest.empty()
-              ? "run the roll again with --undo-exec, or cancel it and roll out a correction"
-              : "a rollback could lose that, so cancel the roll and roll out a correction"});
-  }
-
-  void end_taking_back() {
-    if (in_.report.code == kHandlersHang) {
-      // Only a restart ends them, so they are no reason to keep the version. A later run of the
-      // roll finds them again.
-      if (roll_.rejection.find(in_.report.detail) == std::string::npos)
-        roll_.rejection += "; " + in_.report.detail;
-      node().is_held = false;  // The failed drain has returned it to service.
-    } else if (has_failed() && is_held(node(), seen_) && member()->responds) {
-      // A process that has ended would have nothing left to lose.
-      roll_.rest.push_back(in_.report.detail);
-      release();
-    }
-    enter(RollState::rejecting);
-  }
-
-  void end_undo() {
-    if (!has_failed()) return enter(RollState::returning);
-    stop({"undo-failed", roll_.rejection + "; the rollback has failed too: " + in_.report.detail});
-  }
-
-  void await_old_version() {
-    const std::string goal = "the rollback of " + roll_.node;
-    if (is_replaced() && !member()->is_ready) return wait(goal, {"it is not ready"});
-    if (is_replaced()) {
-      accept_process(NodeProgress::undone);
-      return enter(RollState::rejecting);
-    }
-    if (!has_restarted_nothing()) return wait(goal, missing_process());
-    stop({"undo-failed", roll_.rejection + "; the rollback has not restarted " + roll_.node});
-  }
-
-  Step step_;
-  Roll& roll_ = step_.roll;
-  const Observation& seen_;
-  const Input& in_;
 };
 
 }  // namespace
@@ -649,7 +385,9 @@ bool needs_findings(RollState state) {
 Step advance(Roll roll, const Observation& seen, const Input& input) {
   GOAKT_ASSERT(!input.run.empty());
   follow_drained_process(roll, seen);
-  return Transition(std::move(roll), seen, input).make();
+  Step step{.roll = std::move(roll)};
+  Advance(step, seen, input).make();
+  return step;
 }
 
 Step cancel(Roll roll, const Observation& seen) {

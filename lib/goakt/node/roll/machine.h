@@ -4,6 +4,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/metrics/outcomes.h"
 #include "goakt/cluster/records/roll.h"
+#include "goakt/node/roll/judgement.h"
 
 #include <chrono>
 #include <cstdint>
@@ -36,13 +37,15 @@ struct SeenMember {
 struct CriticalFinding {
   std::string check;
   std::string detail;
+  // The name of the member whose failure it reports, or an empty text.
+  std::string failed_member = {};
 };
 
 struct Observation {
   WallTime now = {};
   // In the order for a new roll. Includes those that have failed.
   std::vector<SeenMember> members = {};
-  // Needed only if needs_findings().
+  // Those that hold a roll up. Needed only if needs_findings().
   std::vector<CriticalFinding> findings = {};
   bool are_partitions_moving = false;
   // Needed only to begin a roll.
@@ -66,7 +69,7 @@ struct Input {
 
   std::string command_hash = {};
   Duration exec_timeout = std::chrono::minutes(5);
-  Duration stable = std::chrono::seconds(3);
+  Duration stable = kUsualWatch;
   Duration wait_timeout = {};  // zero: none
   std::vector<std::string> ignored = {};
   std::uint32_t members = 0;

@@ -5,6 +5,7 @@
 #include "goakt/cluster/placement/choose_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/roll/judgement.h"
+#include "goakt/server/admin/findings/finding.h"
 #include "goakt/server/admin/forwarding/member_outcomes.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/resources/members.h"
@@ -54,6 +55,39 @@ bool is_partly_drained(const Json& item, const operations::LocalNode& node) {
          });
 }
 
+bool is_finding_of(const Json& finding, FindingKind kind) {
+  return finding.text("check") == info_of(kind).name;
+}
+
+// The drain decides whether enough members are active, and cordons the last one if it is forced.
+// Whether a broken kind is the fault of the new version is for the judgement to say.
+bool holds_roll_up(const Json& finding) {
+  return finding.text("severity") == severity_word(Severity::critical) &&
+         !is_finding_of(finding, FindingKind::cordoned) &&
+         !is_finding_of(finding, FindingKind::kind_broken);
+}
+
+// Unlike the details of a member, this visits no actor.
+void add_readiness_of_members(std::vector<roll::SeenMember>& members, const RolledCluster& rolled) {
+  std::vector<roll::SeenMember*> present;
+  std::vector<cluster::Member> asked;
+  for (roll::SeenMember& seen : members) {
+    const auto member = find_member(rolled.node, seen.name);
+    if (!member || seen.state == "failed" || !serves_admin(*member)) continue;
+    present.push_back(&seen);
+    asked.push_back(*member);
+  }
+  Request question = request_of_roll(rolled.request, "GET", "/readyz");
+  question.query["verbose"] = "true";
+  MemberResponses responses(question, asked, rolled.here, rolled.node, kOutcomesTimeout);
+  for (roll::SeenMember* const seen : present) {
+    const Response response = responses.next();
+    // Any other response is the problem of a member that was not reached.
+    seen->responds = response.content_type == kJsonType;
+    seen->is_ready = response.status == 200;
+  }
+}
+
 void add_outcomes_of_members(std::vector<roll::SeenMember>& members,
                              const operations::LocalNode& node) {
   std::vector<roll::SeenMember*> responding;
@@ -101,9 +135,7 @@ std::map<std::string, ShareSource> sources_of_shares(const std::string& target,
 }  // namespace
 
 OrProblem<roll::Observation> RolledCluster::observe(roll::RollState state) const {
-  Request list = request_of_roll(request, "GET", "/v1/nodes");
-  list.query["details"] = "true";
-  const auto nodes = call_own_route(here, std::move(list));
+  const auto nodes = call_own_route(here, request_of_roll(request, "GET", "/v1/nodes"));
   if (!nodes) return problem(nodes.error());
   roll::Observation seen;
   for (const Json& item : nodes->items("items"))
@@ -113,8 +145,9 @@ OrProblem<roll::Observation> RolledCluster::observe(roll::RollState state) const
          .birthdate = item.text("birthdate"),
          .state = is_partly_drained(item, node) ? "partly drained" : item.text("state"),
          .runs_goaktd = item.text("impl") == "cpp",
-         .responds = item.find("version") != nullptr,
-         .is_ready = item.is_true("ready")});
+         .responds = false,
+         .is_ready = false});
+  add_readiness_of_members(seen.members, *this);
   // The youngest process is first and the leader last, so that leadership moves only once.
   std::ranges::sort(seen.members, [](const roll::SeenMember& a, const roll::SeenMember& b) {
     return std::tie(a.birthdate, a.name) > std::tie(b.birthdate, b.name);
@@ -123,8 +156,10 @@ OrProblem<roll::Observation> RolledCluster::observe(roll::RollState state) const
     const auto report = call_own_route(here, request_of_roll(request, "GET", "/v1/cluster/check"));
     if (!report) return problem(report.error());
     for (const Json& finding : report->items("findings"))
-      if (finding.text("severity") == "critical")
-        seen.findings.push_back({finding.text("check"), finding.text("detail")});
+      if (holds_roll_up(finding))
+        seen.findings.push_back(
+            {finding.text("check"), finding.text("detail"),
+             is_finding_of(finding, FindingKind::failed) ? finding.text("subject") : ""});
   }
   if (const dmap::MapService* const map = node.registry()->map)
     seen.are_partitions_moving =
