@@ -64,6 +64,8 @@ struct GOAKT_INTERNAL_API MemberStatus {
   bool lacks_database = false;
   // It is short of memory, or all its workers are stalled.
   bool is_overloaded = false;
+  // It has joined without a roll, and its version has not passed; see roll::ReadinessGate.
+  bool is_unproven = false;
   // Coarse and some seconds old, because each change is sent to all members; see work_to_publish().
   NodeWork work = {};
 

@@ -89,9 +89,10 @@ inline bool is_named(const Member& member, std::string_view node) {
          (node == member.id.text() || node == member.name || node == member.node.name);
 }
 
-// Returns true if a roll has updated the member, and gives it only a share of the work.
+// Returns true if the member has been updated, and gets only a share of the work.
 inline bool is_unproven(const Member& member, const PlacementRules& rules) {
-  return std::ranges::any_of(rules.unproven,
+  return member.status.is_unproven ||
+         std::ranges::any_of(rules.unproven,
                              [&](const std::string& node) { return is_named(member, node); });
 }
 

@@ -81,6 +81,7 @@ static void json_fields(json_struct::Is<MemberStatus> auto& status, auto field) 
   field("grain_handlers", status.grain_handlers);
   field("lacks_database", status.lacks_database);
   field("is_overloaded", status.is_overloaded);
+  field("is_unproven", status.is_unproven);
   field("work", status.work);
   field("datacenter", status.datacenter);
   field("is_evacuated", status.is_evacuated);

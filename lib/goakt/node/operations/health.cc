@@ -129,10 +129,7 @@ std::vector<Check> Health::readiness() const {
     checks.push_back({"shutdown", false, Problem::stopping, "the node is stopping"});
     return checks;
   }
-  if (std::string reason = rejection.get(); !reason.empty())
-    checks.push_back({"new-version", false, Problem::application_not_ready,
-                      "this version of the application is worse than the previous one",
-                      std::move(reason)});
+  if (std::optional<Check> failed = new_version.get()) checks.push_back(*std::move(failed));
   for (const auto& [name, failure] : application_.readiness())
     checks.push_back({name, failure.empty(), Problem::application_not_ready,
                       failure.empty() ? "" : "the readiness check " + name + " fails", failure});

@@ -6,6 +6,7 @@
 
 #include <atomic>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -90,8 +91,8 @@ class GOAKT_INTERNAL_API Health {
   Guarded<std::string> api_jwks_error{std::string()};
   // Why the node cannot write its marks to data.dir, or an empty text.
   Guarded<std::string> marks_error{std::string()};
-  // Why roll::ReadinessGate has found this version worse than its predecessor, or an empty text.
-  Guarded<std::string> rejection{std::string()};
+  // The check that fails while roll::ReadinessGate has not accepted this version.
+  Guarded<std::optional<Check>> new_version{std::optional<Check>()};
 
  private:
   const LocalNode& node_;

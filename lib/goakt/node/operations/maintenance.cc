@@ -66,6 +66,13 @@ void Maintenance::follow_rules() {
   runner_.block_on(placement().announce());
 }
 
+void Maintenance::set_unproven(bool is_unproven) {
+  if (placement().states()->own_condition().is_unproven == is_unproven) return;
+  placement().states()->change_own(
+      [&](cluster::MemberStatus& status) { status.is_unproven = is_unproven; });
+  runner_.block_on(placement().announce());
+}
+
 void Maintenance::write_weight(int weight, cluster::PlacementRules& changed) const {
   deps_.rules.own().erase(changed.weights);
   if (weight != cluster::MemberStatus().weight)

@@ -1,7 +1,12 @@
 #include "goakt/node/roll/readiness_gate.h"
 
-#include "goakt/actor/inspection/outcomes.h"
+#include "goakt/actor/ports/probation.h"
+#include "goakt/actor/system.h"
+#include "goakt/cluster/placement/host.h"
+#include "goakt/cluster/stored/stored_actors.h"
+#include "goakt/node/operations/maintenance.h"
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <utility>
@@ -10,70 +15,186 @@ namespace goakt::roll {
 
 namespace {
 
-constexpr std::chrono::seconds kGateInterval{1};
-constexpr std::chrono::seconds kGateTimeout{2};
-constexpr std::chrono::seconds kLastingSuspicion{5};
-// A single failure delays an update by this time, in which further ones may follow.
-constexpr std::chrono::seconds kLapseOfSuspicion{60};
-// The cost does not grow with the cluster.
+constexpr const char* kGateCheck = "new-version";
+
+constexpr std::chrono::milliseconds kPauseBeforeTrial{50};
+constexpr std::chrono::milliseconds kPauseUntilVerdict{250};
+constexpr std::chrono::seconds kPauseAfterVerdict{1};
+// Members notice an outage of the database at different times, and work that is taken back may
+// overload them for a moment.
+constexpr std::chrono::seconds kPatienceWithImpaired{10};
+// The cost of a watch does not grow with the cluster.
 constexpr std::size_t kComparedMembers = 3;
 
-// An older version that has started later belongs to a rollback, which must not be held up.
-std::vector<cluster::Member> working_predecessors(const cluster::ClusterView& view) {
-  std::vector<cluster::Member> found;
-  for (const cluster::Member& peer : view.peers())
-    if (found.size() < kComparedMembers && peer.is_working() &&
-        peer.status.state == cluster::NodeState::active &&
-        !peer.status.is_impaired(/*for_durable=*/true) && peer.birthdate < view.self().birthdate &&
-        peer.status.has_reported() && peer.status.is_outdated_by(view.self().status))
-      found.push_back(peer);
-  return found;
+bool is_in_unfinished_roll(const cluster::Member& member, const records::Snapshot& stored) {
+  const auto record = stored.get(records::kRolls, Roll::kKey);
+  return record && std::ranges::any_of(record->value.nodes, [&](const RolledNode& node) {
+           return cluster::is_named(member, node.name) && probation_in(record->value, node) != 0;
+         });
+}
+
+// Each node can tell this by itself, so they do not all leave the service at the same time.
+bool may_be_taken_out(const cluster::ClusterView& view) {
+  const auto younger = std::ranges::count_if(view.peers(), [&](const cluster::Member& peer) {
+    return peer.birthdate > view.self().birthdate;
+  });
+  return std::cmp_less(younger, most_taken_out(view.size()));
+}
+
+std::vector<cluster::MemberId> ids_of_members(const ReadinessGate::Members& members) {
+  std::vector<cluster::MemberId> ids;
+  ids.reserve(members.size());
+  for (const cluster::Member& member : members) ids.push_back(member.id);
+  return ids;
 }
 
 }  // namespace
 
-ReadinessGate::ReadinessGate(const operations::LocalNode& node, Guarded<std::string>& rejection,
-                             Ask ask)
-    : node_(node), rejection_(rejection), ask_(std::move(ask)) {
-  post_repeatedly(thread_.executor(), kGateInterval, [this] { compare(); });
+ReadinessGate::ReadinessGate(const operations::LocalNode& node, operations::Health& health,
+                             Actions actions, Logger log)
+    : node_(node), health_(health), actions_(std::move(actions)), log_(std::move(log)) {
+  health_.new_version.set(operations::Check{
+      kGateCheck, false, Problem::starting,
+      "the node has yet to compare its version of the application with that of the members"});
+  thread_.repeat([this] { return step(); });
 }
 
-void ReadinessGate::compare() {
-  if (node_.cluster() == nullptr || !node_.system().is_running()) return;
-  const std::vector<cluster::Member> members = working_predecessors(node_.view());
-  // Without them, the updated nodes are all that is left.
-  if (members.empty()) {
-    is_worse_ = false;
-    return rejection_.set({});
-  }
-  if (is_worse_) return;
-  Totals of_old, of_new;
-  for (const Result<Outcomes>& outcomes : ask_(members, node_, kGateTimeout)) {
-    if (!outcomes) return;
-    add_outcomes(of_old, *outcomes);
-  }
-  std::vector<cluster::MemberId> ids;
-  ids.reserve(members.size());
-  for (const cluster::Member& member : members) ids.push_back(member.id);
-  add_outcomes(of_new, count_outcomes(node_.system()));
-  // Sums over other members cannot be compared with the marks.
-  if (ids != compared_) {
-    note_passed(trials_, unsuspected_);
-    mark(trials_, of_old, of_new);
-  }
-  compared_ = std::move(ids);
-  const Verdict verdict = judge(trials_, of_old, of_new);
+Duration ReadinessGate::step() {
+  if (node_.registry() == nullptr) return kPauseBeforeTrial;
+  if (health_.has_started() && !node_.system().is_running()) return kPauseAfterVerdict;
+  if (taking_back_ && taking_back_->has_finished()) end_taking_back();
+  const Members old = predecessors(node_.view());
+  if (old.empty())
+    end_trial();
+  else if (!trial_)
+    begin_trial(old);
+  else if (!is_rejected())
+    watch(old);
+  if ((is_open_ || is_rejected()) && !taking_back_) return kPauseAfterVerdict;
+  return trial_ ? kPauseUntilVerdict : kPauseBeforeTrial;
+}
+
+ReadinessGate::Members ReadinessGate::predecessors(const cluster::ClusterView& view) {
+  const cluster::Member& self = view.self();
+  is_rolled_ = is_rolled_ || is_in_unfinished_roll(self, node_.records().cached());
+  if (is_rolled_ || (is_open_ && !is_rejected() && !may_be_taken_out(view))) return {};
+  Members found;
+  // An older version that has started later belongs to a rollback, which must not be held up. But
+  // a rejection outlasts the restart of an old pod.
+  for (const cluster::Member& peer : view.peers())
+    if (cluster::shares_grains(peer) && peer.status.is_outdated_by(self.status) &&
+        (is_rejected() || peer.birthdate < self.birthdate))
+      found.push_back(peer);
+  const auto is_impaired = [](const cluster::Member& member) {
+    return member.status.is_impaired(/*for_durable=*/true);
+  };
   const TimePoint now = SystemClock::instance().now();
-  if (verdict.suspicion.empty())
-    suspected_since_.reset();
-  else if (!suspected_since_)
-    suspected_since_ = now;
-  const Duration suspected = now - suspected_since_.value_or(now);
-  const bool counts = suspected >= kLastingSuspicion &&
-                      (verdict.is_suspicion_firm || suspected < kLapseOfSuspicion);
-  is_worse_ = !verdict.worse.empty();
-  unsuspected_ = is_worse_ || suspected_since_ ? Totals() : std::move(of_new);
-  rejection_.set(counts ? verdict.suspicion : verdict.worse);
+  if (found.empty() || is_impaired(self) || !std::ranges::all_of(found, is_impaired))
+    last_able_ = now;
+  if (now - last_able_ >= kPatienceWithImpaired) found.clear();
+  return found;
+}
+
+bool ReadinessGate::is_otherwise_ready() const {
+  return std::ranges::all_of(health_.readiness(), [](const operations::Check& check) {
+    return check.ok || check.name == kGateCheck;
+  });
+}
+
+void ReadinessGate::begin_trial(const Members& old) {
+  if (!is_open_) node_.registry()->maintenance.set_unproven(true);
+  if (!is_otherwise_ready()) return;
+  renew_probation();
+  const cluster::ClusterView view = node_.view();
+  if (cluster::is_active(view.self())) actions_.take_share(actions_.observe(old));
+  trial_ = Trial{.watched_since = SystemClock::instance().now()};
+}
+
+// A watch that has passed is followed by the next, because the drain of the next pod brings more
+// work.
+void ReadinessGate::watch(const Members& old) {
+  Members compared = old;
+  compared.resize(std::min(old.size(), kComparedMembers));
+  const std::vector<SeenMember> seen = actions_.observe(compared);
+  // Without its counts, the old version would seem better than it is.
+  if (!std::ranges::all_of(seen, &SeenMember::responds)) return;
+  Totals of_old, of_new;
+  for (const SeenMember& member : seen)
+    add_outcomes(&member == &seen.back() ? of_new : of_old, member.outcomes);
+  // Sums over other members cannot be compared with the marks.
+  if (trial_->compared != ids_of_members(compared)) mark(trial_->kinds, of_old, of_new);
+  trial_->compared = ids_of_members(compared);
+  const Verdict verdict = judge(trial_->kinds, of_old, of_new);
+  const TimePoint now = SystemClock::instance().now();
+  const Duration watched = now - trial_->watched_since;
+  if (std::string reason = verdict.rejection_after(watched, kUsualWatch); !reason.empty())
+    return reject(std::move(reason), old);
+  if (!verdict.passes_after(watched, kUsualWatch)) return;
+  note_passed(trial_->kinds, of_new);
+  trial_->watched_since = now;
+  renew_probation();
+  open();
+}
+
+void ReadinessGate::reject(std::string reason, const Members& old) {
+  log_.warn("this version of the application is rejected", {{"reason", reason}});
+  trial_->rejection = std::move(reason);
+  show_rejection();
+  set_probation(node_.system(), probation_, /*is_rejected=*/true);
+  operations::Maintenance& maintenance = node_.registry()->maintenance;
+  maintenance.set_unproven(true);
+  const cluster::ClusterView view = node_.view();
+  if (taking_back_ || !cluster::is_in_service(view.self())) return;
+  // It is forced because the node stays, so the number of the other members does not matter.
+  const auto started = maintenance.drainer().start({.cause = {.by = kCaller},
+                                                    .to = ids_of_members(old),
+                                                    .is_forced = true,
+                                                    .keeps_cordoned = false});
+  if (started)
+    taking_back_ = *started;
+  else
+    log_.warn("the work of this node is not taken back", {{"reason", started.error().detail()}});
+}
+
+// An unproven node gets only the work that no other can do. If it stayed drained, the last old pod
+// would have nowhere to move its actors when it stops.
+void ReadinessGate::end_taking_back() {
+  const operations::OperationStatus drain = std::exchange(taking_back_, nullptr)->status();
+  if (drain.state == operations::OperationState::succeeded) {
+    // It fails only if the node is leaving.
+    static_cast<void>(node_.registry()->maintenance.cordons().undrain({.by = kCaller}));
+  } else if (is_rejected()) {
+    trial_->rejection += "; not all work was taken back: goaktctl op get " + drain.id;
+    show_rejection();
+  }
+}
+
+void ReadinessGate::end_trial() {
+  // Until the node is ready, it may not have found the older members.
+  if (!trial_ && (is_open_ || !is_otherwise_ready())) return;
+  trial_.reset();
+  if (probation_of(node_.system()) == probation_) {
+    set_probation(node_.system(), 0, /*is_rejected=*/false);
+    node_.stored().on_roll_changed();
+  }
+  open();
+}
+
+void ReadinessGate::open() {
+  node_.registry()->maintenance.set_unproven(false);
+  is_open_ = true;
+  health_.new_version.set(std::nullopt);
+}
+
+void ReadinessGate::renew_probation() {
+  set_probation(node_.system(), ++probation_, /*is_rejected=*/false);
+  node_.stored().on_roll_changed();
+}
+
+void ReadinessGate::show_rejection() {
+  health_.new_version.set(operations::Check{
+      kGateCheck, false, Problem::application_not_ready,
+      "this version of the application is worse than the previous one", trial_->rejection});
 }
 
 }  // namespace goakt::roll

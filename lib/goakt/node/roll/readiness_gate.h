@@ -3,13 +3,17 @@
 #include "goakt/base/async/task_thread.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
-#include "goakt/base/mutex.h"
-#include "goakt/base/result.h"
+#include "goakt/base/log.h"
+#include "goakt/cluster/members/cluster_view.h"
 #include "goakt/cluster/members/member.h"
 #include "goakt/cluster/members/member_id.h"
+#include "goakt/node/operations/health.h"
 #include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/operations.h"
 #include "goakt/node/roll/judgement.h"
+#include "goakt/node/roll/machine.h"
 
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
@@ -17,30 +21,76 @@
 
 namespace goakt::roll {
 
-// Kubernetes replaces pods without a roll, and goes on only while the updated ones are ready. So an
-// updated node judges itself, for as long as a member with an older version is at work.
+// Kubernetes replaces pods without a roll, and goes on only while the updated ones are ready. So a
+// node that joins members with an older version does for itself what a roll would do: it takes its
+// share, becomes ready only if it passes the watch, and otherwise gives its work back.
+//
+// The trial is not a record, so it ends with the pod, and no rollback has to cancel it. It also
+// ends when no older member is at work any more, because the updated ones are then all that is
+// left.
 class GOAKT_INTERNAL_API ReadinessGate {
  public:
-  // Returns the outcomes of each member, in the same order.
-  using Ask = std::function<std::vector<Result<Outcomes>>(const std::vector<cluster::Member>&,
-                                                          const operations::LocalNode&, Duration)>;
+  using Members = std::vector<cluster::Member>;
 
-  // Sets `rejection` to why this node is worse, or to an empty text. The arguments must outlive it.
-  ReadinessGate(const operations::LocalNode& node, Guarded<std::string>& rejection, Ask ask);
+  // It starts its operations under this name.
+  static constexpr const char* kCaller = "rollout";
+
+  // What it has in common with a roll. Both block.
+  struct Actions {
+    // Returns the members and then this node, with their outcomes if they have responded.
+    std::function<std::vector<SeenMember>(const Members&)> observe;
+    // Moves a share of each kind from those members to this node.
+    std::function<void(const std::vector<SeenMember>&)> take_share;
+  };
+
+  // Call it before the node of a cluster starts. The first two arguments must outlive it.
+  ReadinessGate(const operations::LocalNode& node, operations::Health& health, Actions actions,
+                Logger log);
 
  private:
-  void compare();
+  // What this node knows about its version, from its share on.
+  struct Trial {
+    Trials kinds = {};
+    std::vector<cluster::MemberId> compared = {};
+    TimePoint watched_since = {};
+    // Empty unless the version is rejected.
+    std::string rejection = {};
+  };
+
+  Duration step();
+  // Returns the members with which this node is compared now, the oldest first.
+  Members predecessors(const cluster::ClusterView& view);
+  bool is_otherwise_ready() const;
+
+  bool is_rejected() const { return trial_ && !trial_->rejection.empty(); }
+
+  void begin_trial(const Members& old);
+  void watch(const Members& old);
+  void reject(std::string reason, const Members& old);
+  void end_taking_back();
+  void end_trial();
+  void open();
+
+  void renew_probation();
+  void show_rejection();
 
   const operations::LocalNode& node_;
-  Guarded<std::string>& rejection_;
-  const Ask ask_;
+  operations::Health& health_;
+  const Actions actions_;
+  const Logger log_;
+
   // These belong to the thread.
-  bool is_worse_ = false;
-  std::vector<cluster::MemberId> compared_;
-  Trials trials_;
-  // The counts of this node at the last comparison, if that has found nothing.
-  Totals unsuspected_;
-  std::optional<TimePoint> suspected_since_;
+  // It has let the node become ready.
+  bool is_open_ = false;
+  // A roll has started this process, and judges it.
+  bool is_rolled_ = false;
+  // When the older members were last no worse off than this node.
+  TimePoint last_able_ = SystemClock::instance().now();
+  std::optional<Trial> trial_;
+  // Differs from the numbers of all rolls.
+  std::uint64_t probation_ = std::uint64_t{1} << 63;
+  // Null unless the drain after a rejection is running.
+  operations::OperationPtr taking_back_;
   TaskThread thread_{"goakt-checks"};
 };
 

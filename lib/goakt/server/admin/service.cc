@@ -10,6 +10,7 @@
 #include "goakt/server/admin/forwarding/forwarded_requests.h"
 #include "goakt/server/admin/pipeline/request_pipeline.h"
 #include "goakt/server/admin/rest.h"
+#include "goakt/server/admin/routes/rolled_cluster.h"
 #include "goakt/server/admin/routes/routes.h"
 #include "goakt/server/admin/settings_check.h"
 #include "goakt/server/common/auth/request_guard.h"
@@ -47,9 +48,11 @@ Service::Service(const config::Settings& settings, node::Node& node)
       reactor_(std::make_shared<net::Reactor>(net::ReactorOptions{.name = "goakt-admin"})) {
   add_routes(router_, node, admin_metrics_, pump_);
   add_startup_routes(startup_routes_, node, router_);
+  readiness_gate_ = make_readiness_gate(router_, node);
 }
 
 Service::~Service() {
+  readiness_gate_.reset();
   for (const auto& server : servers_) server->stop();
   if (!started_) return;
   // The hook and running operations refer to this object.

@@ -29,6 +29,10 @@ namespace goakt::node {
 class Node;
 }
 
+namespace goakt::roll {
+class ReadinessGate;
+}
+
 namespace goakt::server {
 class Authenticator;
 }
@@ -80,6 +84,7 @@ class Service {
   StreamPump pump_{admin_metrics_.streams};
   Router router_;
   Router startup_routes_;
+  std::unique_ptr<roll::ReadinessGate> readiness_gate_;
   std::unique_ptr<Authenticator> authenticator_;
   std::unique_ptr<RequestPipeline> pipeline_;
   std::shared_ptr<net::TlsContext> tls_;

@@ -39,6 +39,7 @@ TEST_CASE("a status is read as it was written") {
                             .grain_handlers = {7},
                             .lacks_database = true,
                             .is_overloaded = true,
+                            .is_unproven = true,
                             .datacenter = "fra",
                             .is_evacuated = true,
                             .roles = {"api"},

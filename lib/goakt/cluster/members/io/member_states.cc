@@ -51,7 +51,8 @@ MemberStatus MemberStates::own_condition() const {
   return {.state = own_.state,
           .weight = own_.weight,
           .lacks_database = own_.lacks_database,
-          .is_overloaded = own_.is_overloaded};
+          .is_overloaded = own_.is_overloaded,
+          .is_unproven = own_.is_unproven};
 }
 
 void MemberStates::change_own(const std::function<void(MemberStatus&)>& change) {

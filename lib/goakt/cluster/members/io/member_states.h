@@ -29,7 +29,7 @@ class GOAKT_INTERNAL_API MemberStates : public std::enable_shared_from_this<Memb
   explicit MemberStates(std::shared_ptr<CurrentView> view);
 
   MemberStatus own() const;
-  // The same with only the state, the weight and the impairments, which need no allocation.
+  // The same with only the state, the weight and the flags for placement. It allocates nothing.
   MemberStatus own_condition() const;
   // `change` must not call this object. Other members learn the result by announce(), if it
   // differs.

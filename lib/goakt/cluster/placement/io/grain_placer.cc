@@ -492,7 +492,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     if (grains_.options_of(id.kind())->eager && newer_peer_handles(*cluster.view, id.kind(), {}))
       return false;
     const auto rules = cluster.rules->cached();
-    if (is_unproven(self_, *rules)) return false;
+    if (own.is_unproven || is_unproven(self_, *rules)) return false;
     return strategy_of_grains(id.kind(), grains_, *rules) == Strategy::local &&
            !rules->zones_of(id.kind()).spreads && is_allowed(own, id, *rules);
   }

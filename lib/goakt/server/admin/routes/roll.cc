@@ -7,9 +7,7 @@
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/roll/as_operation.h"
 #include "goakt/node/roll/machine.h"
-#include "goakt/node/roll/readiness_gate.h"
 #include "goakt/node/roll/stored_rest.h"
-#include "goakt/server/admin/forwarding/member_outcomes.h"
 #include "goakt/server/admin/resources/needs.h"
 #include "goakt/server/admin/routes/rolled_cluster.h"
 #include "goakt/server/admin/routes/routes.h"
@@ -17,7 +15,6 @@
 
 #include <chrono>
 #include <cstdint>
-#include <cstdlib>
 #include <memory>
 #include <string>
 #include <utility>
@@ -93,7 +90,7 @@ HandlerResult carry_out(const RolledCluster& cluster, const StoredRoll& before,
         failure.empty() ? " is no longer drained" : " may still be drained: " + failure;
     json["notes"].push_back(name + outcome);
   }
-  if (step.share) cluster.give_share(*step.share, seen);
+  if (step.share) cluster.give_share(*step.share, seen.members);
   return json_response(json);
 }
 
@@ -188,12 +185,7 @@ Prepared cancel_roll(const RolledCluster& cluster) {
 }  // namespace
 
 void add_roll_routes(Router& router, const operations::LocalNode& node,
-                     operations::Operations& operations, operations::Health& health) {
-  // It works for as long as the routes exist.
-  const auto gate =
-      std::getenv("KUBERNETES_SERVICE_HOST") != nullptr
-          ? std::make_shared<roll::ReadinessGate>(node, health.rejection, ask_for_outcomes)
-          : nullptr;
+                     operations::Operations& operations) {
   const auto with = [&](auto prepare) {
     return with_part(node, need_registry,
                      [&router, &node, &operations, prepare](const Request& request,
@@ -204,7 +196,7 @@ void add_roll_routes(Router& router, const operations::LocalNode& node,
   // Viewers may not read the errors of the application.
   router.add("GET", "/v1/cluster/roll", Role::operate,
              with_part(node, need_cluster,
-                       [&node, gate](const Request&, const operations::Cluster&) -> HandlerResult {
+                       [&node](const Request&, const operations::Cluster&) -> HandlerResult {
                          const auto stored = fetch_roll(node);
                          if (!stored) return problem(stored.error());
                          return json_response(roll_json(stored->value, stored->revision));

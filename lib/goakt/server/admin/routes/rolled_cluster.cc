@@ -3,6 +3,8 @@
 #include "goakt/base/async/poll_loop.h"
 #include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/cluster/placement/choose_node.h"
+#include "goakt/config/topology.h"
+#include "goakt/node/node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/roll/judgement.h"
 #include "goakt/server/admin/findings/finding.h"
@@ -14,7 +16,9 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <cstdlib>
 #include <map>
+#include <memory>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -94,7 +98,8 @@ void add_outcomes_of_members(std::vector<roll::SeenMember>& members,
   std::vector<cluster::Member> asked;
   for (roll::SeenMember& seen : members) {
     const auto member = find_member(node, seen.name);
-    if (!member || !seen.responds) continue;
+    if (!member) seen.responds = false;
+    if (!seen.responds) continue;
     responding.push_back(&seen);
     asked.push_back(*member);
   }
@@ -115,9 +120,9 @@ struct ShareSource {
 };
 
 std::map<std::string, ShareSource> sources_of_shares(const std::string& target,
-                                                     const roll::Observation& seen) {
+                                                     const std::vector<roll::SeenMember>& members) {
   std::map<std::string, ShareSource> sources;
-  for (const roll::SeenMember& member : seen.members) {
+  for (const roll::SeenMember& member : members) {
     for (const KindOutcomes& kind : member.outcomes) {
       if (kind.actors == 0 || (kind.type != KindType::actor && kind.type != KindType::grain))
         continue;
@@ -126,7 +131,7 @@ std::map<std::string, ShareSource> sources_of_shares(const std::string& target,
       if (kind.actors > source.its_actors) source = {member.name, kind.actors, source.all_actors};
     }
   }
-  for (const roll::SeenMember& member : seen.members)
+  for (const roll::SeenMember& member : members)
     for (const KindOutcomes& kind : member.outcomes)
       if (member.name == target && kind.actors != 0) sources.erase(kind.kind);
   return sources;
@@ -181,12 +186,12 @@ std::string RolledCluster::release(const std::string& name) const {
   return response.status < 300 ? "" : Json::parse(response.body).value_or(Json()).text("detail");
 }
 
-void RolledCluster::give_share(const std::string& name, const roll::Observation& seen) const {
+void RolledCluster::give_share(const std::string& name, const std::vector<roll::SeenMember>& members) const {
   const auto target = find_member(node, name);
   if (!target) return;
   const auto rules = node.registry()->maintenance.rules().cached();
   std::vector<operations::OperationPtr> moves;
-  for (const auto& [kind, source] : sources_of_shares(name, seen)) {
+  for (const auto& [kind, source] : sources_of_shares(name, members)) {
     // A move to a named member would override the rules.
     cluster::PlacedActor any;
     any.kind = kind;
@@ -206,6 +211,31 @@ void RolledCluster::give_share(const std::string& name, const roll::Observation&
   PollLoop poll(kSharePollInterval, kShareTimeout);
   while (!std::ranges::all_of(moves, &operations::Operation::has_finished) && poll.pause()) {
   }
+}
+
+std::unique_ptr<roll::ReadinessGate> make_readiness_gate(const Router& here, node::Node& whole) {
+  if (std::getenv("KUBERNETES_SERVICE_HOST") == nullptr ||
+      !config::topology_of(whole.reloader().settings()).is_cluster)
+    return nullptr;
+  const operations::LocalNode& node = whole.local();
+  const auto observe = [&node](const roll::ReadinessGate::Members& members) {
+    std::vector<roll::SeenMember> seen;
+    seen.reserve(members.size() + 1);
+    for (const cluster::Member& member : members) seen.push_back({.name = member.id.text()});
+    seen.push_back({.name = node.id().text()});
+    add_outcomes_of_members(seen, node);
+    return seen;
+  };
+  const auto take_share = [&here, &whole](const std::vector<roll::SeenMember>& members) {
+    Request request;
+    request.caller = roll::ReadinessGate::kCaller;
+    request.role = Role::operate;
+    const RolledCluster rolled{request, here, whole.local(), whole.operations()};
+    rolled.give_share(members.back().name, members);
+  };
+  return std::make_unique<roll::ReadinessGate>(node, whole.health(),
+                                               roll::ReadinessGate::Actions{observe, take_share},
+                                               whole.options().log.named("cluster"));
 }
 
 }  // namespace goakt::admin

@@ -77,7 +77,7 @@ void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics, 
   add_cluster_routes(router, node, health);
   add_check_routes(router, node, whole.remoting(), monitor);
   add_drain_routes(router, own);
-  add_roll_routes(router, node, operations, whole.health());
+  add_roll_routes(router, node, operations);
   add_move_routes(router, node);
   add_explanation_routes(router, node);
   add_placement_document_routes(router, node, types, whole.events());

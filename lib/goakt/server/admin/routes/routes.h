@@ -128,7 +128,7 @@ void add_check_routes(Router& router, const operations::LocalNode& node, node::R
                       std::shared_ptr<FindingMonitor> monitor);
 void add_drain_routes(Router& router, const OwnNode& own);
 void add_roll_routes(Router& router, const operations::LocalNode& node,
-                     operations::Operations& operations, operations::Health& health);
+                     operations::Operations& operations);
 void add_move_routes(Router& router, const operations::LocalNode& node);
 void add_explanation_routes(Router& router, const operations::LocalNode& node);
 void add_placement_document_routes(Router& router, const operations::LocalNode& node,
