@@ -35,7 +35,7 @@ static void record_fields(Is<RollFailure> auto& failure, auto field) {
 }
 
 static void record_fields(Is<OldStore> auto& store, auto field) {
-  field(1, store.types);
+  field(1, store.digests);
   field(2, store.last_event);
 }
 

@@ -91,8 +91,8 @@ struct KindTrial {
 
 // The database at the beginning of a roll.
 struct OldStore {
-  // Digests of the names of the types that the old version can store.
-  std::vector<std::uint32_t> types = {};
+  // Of the types that the old version can store, and of their fields. They are sorted.
+  std::vector<std::uint32_t> digests = {};
   std::int64_t last_event = 0;
 
   bool operator==(const OldStore&) const = default;

@@ -123,9 +123,7 @@ class CatalogUpdate {
     const std::string name(definition.full_name());
     for (const StoredField& field : current)
       if (auto reason = misreading_by(field, current, stored, definition); !reason.empty())
-        changes.push_back(
-            {field.type + " " + name + "." + field.name + " = " + std::to_string(field.number),
-             std::move(reason)});
+        changes.push_back({change_declaration(name, field), std::move(reason)});
     const auto keep_removed = [&](const StoredFields& earlier) {
       for (const StoredField& field : earlier)
         if (field_numbered(current, field.number) == nullptr)

@@ -40,6 +40,11 @@ inline std::string removal_declaration(std::string_view kind, std::string_view t
   return std::string(kind).append(" without ").append(type);
 }
 
+// Returns the declaration with which an application accepts that it misreads a field of `type`.
+inline std::string change_declaration(const std::string& type, const StoredField& field) {
+  return field.type + " " + type + "." + field.name + " = " + std::to_string(field.number);
+}
+
 // A build of the application that has used the store; see cluster::AppBuild.
 struct StoredBuild {
   std::uint32_t digest = 0;

@@ -1,8 +1,9 @@
 #include "goakt/node/roll/stored_rest.h"
 
 #include "goakt/base/clock.h"
-#include "goakt/base/hash.h"
+#include "goakt/durable/activities/activity.h"
 #include "goakt/durable/catalog/type_catalog.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/storage_client.h"
@@ -14,7 +15,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <string_view>
 #include <utility>
 
 namespace goakt::roll {
@@ -24,11 +24,6 @@ namespace {
 constexpr std::size_t kSearchedPage = 1'000;
 // For each request.
 constexpr std::chrono::seconds kSearchTime{2};
-
-std::uint32_t digest_of_stored_type(std::string_view name) {
-  const std::uint64_t hash = stable_hash(name);
-  return static_cast<std::uint32_t>(hash ^ (hash >> 32));
-}
 
 std::unique_ptr<storage::Connection> connect_to_store(const operations::LocalNode& node) {
   const storage::Client* const client = state_client(node.system());
@@ -48,19 +43,34 @@ Result<StoredSearch> begin_stored_search(storage::Connection& database, const re
                       .after_number = roll.old_store.last_event,
                       .last_event = status.last_event};
   // A node adds its types to the catalog before it stores any of them.
-  GOAKT_TRY(const storage::TypeCatalog catalog, catalog_of(database));
-  for (const auto& type : catalog.types)
-    if (std::ranges::count(roll.old_store.types, digest_of_stored_type(type.first)) == 0)
-      search.types.insert(type.first);
+  GOAKT_TRY(storage::TypeCatalog catalog, catalog_of(database));
+  search.added = NewFields(roll.old_store, std::move(catalog));
+  search.types = search.added.types();
+  search.fields = search.added.fields();
+  for (const std::string& field : search.added.changed_fields())
+    search.lines.push_back("the new type of the field " + field +
+                           ", with which the old version does not start");
   return search;
 }
 
-// Looks for one stored value of each of some types.
+// Returns the message itself unless it is an activity that waits.
+storage::Value with_request_unwrapped(storage::Value message) {
+  StoredActivity activity;
+  if (!storage::is_unfinished_activity(message) || !activity.ParseFromString(message.bytes))
+    return message;
+  const std::string& url = activity.request().type_url();
+  return {url.substr(url.rfind('/') + 1), activity.request().value()};
+}
+
+// Looks for one stored value of each of some types and fields.
 class TypeSearch {
  public:
   TypeSearch(storage::Connection& database, StoredSearch& at) : database_(database), at_(at) {}
 
-  bool has_ended() const { return at_.types.empty() || at_.table == Table::none; }
+  bool has_ended() const {
+    return at_.table == Table::none ||
+           (at_.types.empty() && (at_.fields.empty() || at_.table == Table::states));
+  }
 
   Status read_page() {
     if (at_.table == Table::events) return read_events();
@@ -77,15 +87,20 @@ class TypeSearch {
     return {};
   }
 
-  void note(const char* what, const std::string& type, const std::string& id) {
-    if (at_.types.erase(type) != 0)
-      at_.lines.push_back(what + (" of the new type " + type) + ", for example of " + id);
+  void note(const char* what, const storage::Value& value, const std::string& id) {
+    const auto add_line = [&](const char* news, const std::string& name) {
+      at_.lines.push_back(std::string(what) + news + name + ", for example of " + id);
+    };
+    if (at_.types.erase(value.type) != 0) add_line(" of the new type ", value.type);
+    for (const std::string& field : at_.added.fields_in(value))
+      if (at_.fields.erase(field) != 0) add_line(" with the new field ", field);
   }
 
   Status read_events() {
-    GOAKT_TRY(const storage::EventRows page,
-              database_.list_events({{}, at_.after_number, kSearchedPage, /*omits_bodies=*/true}));
-    for (const storage::EventRow& row : page.rows) note("events", row.event.type, row.id);
+    const storage::EventRange range{
+        .after = at_.after_number, .limit = kSearchedPage, .omits_bodies = at_.fields.empty()};
+    GOAKT_TRY(const storage::EventRows page, database_.list_events(range));
+    for (const storage::EventRow& row : page.rows) note("events", row.event, row.id);
     if (page.rows.empty() || page.rows.back().position >= at_.last_event)
       return go_to(Table::messages);
     at_.after_number = page.rows.back().position;
@@ -100,7 +115,7 @@ class TypeSearch {
     if (rows.empty()) return go_to(Table::states);
     for (const storage::MessageRow& row : rows)
       if (const auto body = storage::decode_message_body(row.message.body))
-        note("messages", body->message.type, row.id);
+        note("messages", with_request_unwrapped(body->message), row.id);
     at_.after_id = rows.back().id;
     at_.after_number = rows.back().message.number;
     return {};
@@ -109,7 +124,7 @@ class TypeSearch {
   Status read_states() {
     GOAKT_TRY(const auto rows, database_.list_actors({}, at_.after_id, kSearchedPage));
     if (rows.empty()) return go_to(Table::none);
-    for (const storage::ActorRow& row : rows) note("states", row.state.type, row.id);
+    for (const storage::ActorRow& row : rows) note("states", {row.state.type, {}}, row.id);
     at_.after_id = rows.back().id;
     return {};
   }
@@ -121,9 +136,8 @@ class TypeSearch {
 }  // namespace
 
 Result<records::OldStore> describe_store(const operations::LocalNode& node) {
-  records::OldStore store;
   const auto database = connect_to_store(node);
-  if (!database) return store;
+  if (!database) return records::OldStore();
   // The catalog also has the types of versions that were rolled back, so it stands in only for
   // members that run other kinds than this one.
   const cluster::ClusterView view = node.view();
@@ -131,12 +145,10 @@ Result<records::OldStore> describe_store(const operations::LocalNode& node) {
     return peer.status.has_reported() &&
            peer.status.app_build.digest != view.self().status.app_build.digest;
   };
-  storage::TypeCatalog known;
-  if (std::ranges::any_of(view.peers(), differs)) {
-    GOAKT_TRY(known, catalog_of(*database));
-  }
-  known.add(node::storable_descriptors(node.kinds()));
-  for (const auto& type : known.types) store.types.push_back(digest_of_stored_type(type.first));
+  GOAKT_TRY(const storage::TypeCatalog stored, catalog_of(*database));
+  records::OldStore store =
+      describe_types(std::ranges::any_of(view.peers(), differs) ? stored : storage::TypeCatalog(),
+                     stored, node::storable_descriptors(node.kinds()), node.kinds().accepted_changes);
   GOAKT_TRY(const storage::StoreStatus status, database->status());
   store.last_event = status.last_event;
   return store;

@@ -4,6 +4,7 @@
 #include "goakt/base/result.h"
 #include "goakt/cluster/records/roll.h"
 #include "goakt/node/operations/local_node.h"
+#include "goakt/node/roll/new_fields.h"
 
 #include <cstdint>
 #include <optional>
@@ -11,8 +12,9 @@
 #include <string>
 #include <vector>
 
-// Finds what a new version has stored in types that the old one lacks. The functions block, and
-// return empty results on a node without a database. Their errors are those of the database.
+// Finds what a new version has stored in types or fields that the old one lacks. A new field of a
+// state does not count, because the old version keeps it. The functions block, and return empty
+// results on a node without a database. Their errors are those of the database.
 namespace goakt::roll {
 
 // Call it before any member is updated.
@@ -24,7 +26,10 @@ struct StoredSearch {
 
   std::string roll_id = {};
   std::uint64_t turn = 0;
-  std::set<std::string> types = {};  // that have not been found yet
+  NewFields added = {};
+  // Those of them that have not been found yet.
+  std::set<std::string> types = {};
+  std::set<std::string> fields = {};
   std::vector<std::string> lines = {};
   // The next page begins after this row.
   Table table = Table::events;
@@ -35,7 +40,7 @@ struct StoredSearch {
 };
 
 // Continues `search` for a few seconds, or begins it again if it is of another turn. Once it has
-// ended, returns one line for each type of state, message or event, with an example.
+// ended, returns one line for each type or field, with an example.
 GOAKT_INTERNAL_API Result<std::optional<std::vector<std::string>>> find_stored_rest(
     const operations::LocalNode& node, const records::Roll& roll, StoredSearch& search);
 
