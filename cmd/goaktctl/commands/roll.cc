@@ -51,7 +51,7 @@ struct RollOptions {
 
 constexpr const char* kRollTarget = "/v1/cluster/roll";
 constexpr goakt::Backoff kRollPause{milliseconds(50), milliseconds(250)};
-// Each step is audited, and may examine all actors. So a long wait has longer pauses.
+// A step may examine all actors. So a long wait has longer pauses.
 constexpr milliseconds kShortWait{5'000};
 constexpr milliseconds kLongPause{1'000};
 // A step includes a check of the cluster, and may move actors.

@@ -109,6 +109,8 @@ struct Response {
   // If set, it replaces `body`. It gets the stream after the head. Only LiveBody sets it.
   std::function<void(http::server::Stream)> subscribe = {};
   std::shared_ptr<void> place = {};  // of that stream among those of the port
+  // The request only continues what an audited one has begun, so it gets no entry of its own.
+  bool is_continuation = false;
 
   bool is_stream() const { return subscribe != nullptr; }
 

@@ -189,7 +189,8 @@ Response RequestPipeline::process(Request& request) {
 void RequestPipeline::record(const Request& request, const Response& response, Duration took) {
   if (is_denial(response)) return record_refusal(request, response, took);
   count(request, response, took);
-  if (!request.is_safe()) audit_.record({request, response.status, took, node_.name()});
+  if (!request.is_safe() && !response.is_continuation)
+    audit_.record({request, response.status, took, node_.name()});
 }
 
 void RequestPipeline::record_refusal(const Request& request, const Response& response,

@@ -94,6 +94,12 @@ HandlerResult carry_out(const RolledCluster& cluster, const StoredRoll& before,
   return json_response(json);
 }
 
+// Returns true unless the step begins or ends the work of a run.
+bool is_inner_step(const Roll& before, const roll::Step& step) {
+  return step.refusal.code.empty() && step.roll.run == before.run &&
+         step.roll.state < roll::RollState::paused;
+}
+
 roll::Input read_roll_input(Fields& fields, const Request& request) {
   const auto time = [&](std::string_view key, Duration usual) {
     const auto given = fields.integer(key, 0, kLongestRollTime.count());
@@ -160,7 +166,9 @@ Prepared step_roll(const RolledCluster& cluster, Guarded<roll::StoredSearch>& se
   const roll::Step& step = *made;
   return PlannedChange{"roll.step", "cluster", "would take a step of the roll",
                        [cluster, stored = *before, step, observed = *seen] {
-                         return carry_out(cluster, stored, step, observed);
+                         HandlerResult result = carry_out(cluster, stored, step, observed);
+                         if (result) result->is_continuation = is_inner_step(stored.value, step);
+                         return result;
                        },
                        step_json(step, before->revision)};
 }
