@@ -62,6 +62,7 @@ constexpr milliseconds kFailureReportTimeout{10'000};
 // usual grace when its node stops.
 constexpr milliseconds kGraceWhileHanging{1'000};
 constexpr std::size_t kNamedFailures = 3;
+constexpr std::int64_t kFailuresPerPage = 1'000;
 constexpr std::size_t kMaxReportedBytes = 2'000;
 
 // A value, or why a roll does not have it.
@@ -158,8 +159,7 @@ bool is_timeout(const Json& failure) {
 }
 
 // Returns true if the drain has tried all its moves, and each one that has failed has timed out.
-bool has_only_timeouts(const Json& drain) {
-  const std::span<const Json> failures = drain.items("failures");
+bool has_only_timeouts(const Json& drain, std::span<const Json> failures) {
   return (drain.text("state") == "partial" || drain.text("state") == "failed") &&
          !drain.find("problem") && !failures.empty() && std::ranges::all_of(failures, is_timeout);
 }
@@ -431,6 +431,23 @@ class Roll {
     return {};
   }
 
+  // The operation itself has only the first hundred.
+  OrFailure<std::vector<Json>> failures_of(const Json& operation) {
+    const std::span<const Json> first = operation.items("failures");
+    if (operation.count("failuresTruncated").value_or(0) == 0)
+      return std::vector<Json>(first.begin(), first.end());
+    std::vector<Json> all;
+    std::string page;
+    do {
+      Query query(item_target("/v1/operations", operation.text("id"), "/failures"));
+      const auto list = get(query.add("limit", kFailuresPerPage).add("page", page).target());
+      if (!list) return tl::unexpected(list.error());
+      for (const Json& failure : list->items("items")) all.push_back(failure);
+      page = list->text("next");
+    } while (!page.empty());
+    return all;
+  }
+
   OrFailure<> drain(const std::string& purpose) {
     announce(purpose);
     const std::string name = roll_.text("node");
@@ -445,14 +462,16 @@ class Roll {
     const int exit = await_operation(session_, *operation);
     // A drain refuses a loss with this code, and --force is no consent to it.
     const auto is_refusal = [](const Json& one) { return one.text("code") == "invalid-argument"; };
-    const std::span<const Json> failures = operation->items("failures");
+    const auto listed = failures_of(*operation);
+    if (!listed) return tl::unexpected(listed.error());
+    const std::vector<Json>& failures = *listed;
     const bool lacks_consent = !o_.drain_body().is_true("acceptLosses") &&
                                (operation->text("problem.code") == "invalid-argument" ||
                                 std::ranges::any_of(failures, is_refusal));
     const bool is_overridden = o_.is_forced && !o_.drain_body().is_true("requireLossless") &&
                                !lacks_consent && is_finished(*operation) &&
                                operation->text("state") != "cancelled";
-    if (is_taking_back() && has_only_timeouts(*operation)) {
+    if (is_taking_back() && has_only_timeouts(*operation, failures)) {
       if (auto rest = check_nothing_stays(name, *operation); !rest && !is_overridden) return rest;
       return hanging_failure(name, *operation);
     }
