@@ -112,13 +112,14 @@ Status ArrivedTrees::expect(const Arrival& arrival) {
   tree->source = arrival.source;
   tree->make_child = arrival.make_child;
   tree->on_confirmed = arrival.on_confirmed;
+  tree->is_from_database = arrival.on_confirmed != nullptr;
   tree->requires_lossless = arrival.requires_lossless;
   tree->is_last_resort = arrival.is_last_resort;
   tree->arrival = &arrival;
   tree->verdict = std::make_shared<Verdict>();
   if (may_have_backlog(arrival.belongings)) tree->backlogged.push_back(tree->name);
   // Topics do not reach across datacenters, and a tree from the database has no source.
-  if (!arrival.is_foreign && !arrival.on_confirmed)
+  if (!arrival.is_foreign && !tree->is_from_database)
     tree->handover = topics_of(system_).take_over(
         tree->name, arrival.source.text(), topics_of_tree(arrival.belongings, arrival.descendants));
   if (const auto& directory = system_.ports.directory)
@@ -148,11 +149,19 @@ Result<std::vector<Loss>> ArrivedTrees::await(const Arrival& arrival, Status spa
   const TreePtr tree = std::move(awaited_.extract(&arrival).mapped());
   lock.unlock();
   if (spawned) return await_completion(system_, *tree->verdict, kVerdictTimeout);
-  if (tree->on_confirmed)
+  if (tree->is_from_database)
     refuse(tree, spawned.error().clone());
   else
     static_cast<void>(send_on(tree->name, way_back(system_, arrival.source), /*takes_all=*/true));
   return unexpected(std::move(spawned).error());
+}
+
+void ArrivedTrees::hold_when_confirmed(std::string_view name,
+                                       std::function<void(std::shared_ptr<void>)> take) {
+  MutexLock lock(mutex_);
+  const auto found = trees_.find(name);
+  if (found != trees_.end() && found->second->phase == Phase::expected)
+    found->second->on_confirmed = std::move(take);
 }
 
 bool ArrivedTrees::is_on_trial(std::string_view name) const {
@@ -387,7 +396,7 @@ void ArrivedTrees::judge(const TreePtr& tree) {
   const auto on_gone = [this, tree, lost = describe_losses(faults)] {
     refuse(tree, Error(ErrorCode::init_failure, "the new node would lose " + lost));
   };
-  if (!tree->on_confirmed) return send_back(tree->top, tree->source, on_gone);
+  if (!tree->is_from_database) return send_back(tree->top, tree->source, on_gone);
   const Callback<void> on_stopped = [on_gone](const Status&) { on_gone(); };
   request_stop(tree->top, StopMode::stop, std::make_shared<Completion<>>(on_stopped));
 }

@@ -49,6 +49,7 @@ class ArrivedTrees {
   void set_observer(LossObserver observer);
   Status expect(const Arrival& arrival);
   Result<std::vector<Loss>> await(const Arrival& arrival, Status spawned);
+  void hold_when_confirmed(std::string_view name, std::function<void(std::shared_ptr<void>)> take);
   bool is_on_trial(std::string_view name) const;
 
   // Returns true until the tree handles its messages.
@@ -116,7 +117,9 @@ class ArrivedTrees {
     TimePoint arrived_at;
     Address source;
     MakeChild make_child;
-    std::function<void(std::shared_ptr<void>)> on_confirmed;  // see Arrival
+    // See Arrival and hold_arrival().
+    std::function<void(std::shared_ptr<void>)> on_confirmed;
+    bool is_from_database = false;
     bool requires_lossless = false;
     bool is_last_resort = false;
     // Only to tell it from that of a repeated request.

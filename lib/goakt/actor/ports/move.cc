@@ -541,6 +541,11 @@ Status expect_arrival(ActorSystem& system, const Arrival& arrival) {
   return moves_of(internal::System::of(system)).arrived.expect(arrival);
 }
 
+void hold_arrival(ActorSystem& system, std::string_view name,
+                  std::function<void(std::shared_ptr<void> hold)> on_confirmed) {
+  moves_of(internal::System::of(system)).arrived.hold_when_confirmed(name, std::move(on_confirmed));
+}
+
 Result<std::vector<Loss>> await_arrival(ActorSystem& system, const Arrival& arrival,
                                         Status spawned) {
   return moves_of(internal::System::of(system)).arrived.await(arrival, std::move(spawned));

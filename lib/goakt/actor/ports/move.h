@@ -121,6 +121,11 @@ GOAKT_INTERNAL_API void observe_losses(ActorSystem& system, LossObserver observe
 // wait for them. await_arrival() must follow. Error: actor_already_exists.
 GOAKT_INTERNAL_API Status expect_arrival(ActorSystem& system, const Arrival& arrival);
 
+// Lets an expected tree that moves here wait, as Arrival::on_confirmed does for one from the
+// database. Call it while its top-level actor starts.
+void hold_arrival(ActorSystem& system, std::string_view name,
+                  std::function<void(std::shared_ptr<void> hold)> on_confirmed);
+
 // Waits until the actors of the tree have handled PostStart, and returns what it has lost.
 // `spawned` is the outcome of the spawn. After an error, the tree has handled no other message, and
 // its name and its messages go back to the source.

@@ -147,6 +147,7 @@ class StoredActors::Start final : public internal::StoredStart,
 
   void on_started() override {
     if (!arrival_ && (is_wanted_ || token_ != 0)) add();
+    if (probation_ != 0 && stored_.deps_.health()) hold_until_written();
   }
 
   Status finish(Status started) override {
@@ -181,6 +182,17 @@ class StoredActors::Start final : public internal::StoredStart,
     if (stored.is_saving_ || tree == nullptr || tree->actor != actor) co_return;
     tree->state.emplace();
     stored.writer_->touch(name);
+  }
+
+  // Its first message may crash the new version, after which only the row has its snapshots. An
+  // error of the database ends the wait too.
+  void hold_until_written() {
+    StoredActors& stored = stored_;
+    hold_arrival(*stored.deps_.system, name_, [&stored, name = name_](std::shared_ptr<void> hold) {
+      stored.strand_->after(Duration::zero(), [&stored, name, hold = std::move(hold)] {
+        stored.writer_->commit(name, [hold](const Status&) {});
+      });
+    });
   }
 
   bool is_offered() const { return former_ && former_->address.incarnation() == kOffered; }
@@ -235,7 +247,6 @@ class StoredActors::Start final : public internal::StoredStart,
       if (tree_.hold.use_count() != 0 && !actor.is_running() && !actor.is_suspended()) return;
       stored_.writer_->add(name_, std::move(tree_), token_,
                            has_moved_ || former_.has_value() || token_ != 0);
-      if (probation_ != 0) stored_.writer_->commit(name_, [](const Status&) {});
       if (interval_ > Duration::zero())
         stored_.strand_->start(stored_.keep_checkpoints(actor, name_, interval_, probation_));
       else if (probation_ != 0)
