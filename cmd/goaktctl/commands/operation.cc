@@ -3,6 +3,7 @@
 #include "command.h"
 #include "exit_codes.h"
 #include "output/losses.h"
+#include "output/text.h"
 #include "requests/nodes.h"
 #include "requests/object.h"
 #include "requests/paging.h"
@@ -74,6 +75,14 @@ int list_failures(Session& session, const std::string& id) {
   return print_pages(session, schema, Query(operation_target(id, "/failures")), {});
 }
 
+// Returns what its table has no room for.
+std::vector<std::string> remarks_on(const Json& operation) {
+  std::vector<std::string> lines = loss_lines(operation);
+  const std::string reason = operation.text("problem.detail", operation.text("result.reason"));
+  if (!reason.empty()) lines.insert(lines.begin(), printable(reason));
+  return lines;
+}
+
 Flag operation_argument(std::string& id) {
   return {"ID", &id, "id of the operation, as printed when it was started", true, "@op", true};
 }
@@ -106,7 +115,7 @@ Command operation_get_command() {
         if (!operation) return exit;
         session.out().object(schema_of("op"), *operation);
         if (session.out().is_plain_table() && session.out().flush())
-          for (const std::string& line : loss_lines(*operation)) session.info(line);
+          for (const std::string& line : remarks_on(*operation)) session.info(line);
         return exit;
       },
       .exits = {Exit::not_found, Exit::wait_timeout, Exit::impossible, Exit::partial},

@@ -24,6 +24,13 @@ std::uint64_t count_done(const records::Roll& roll) {
       std::ranges::count(roll.nodes, records::NodeProgress::done, &records::RolledNode::progress));
 }
 
+Json result_with_reason(const records::Roll& roll) {
+  Json result = result_of(roll);
+  const std::string& reason = roll.rejection.empty() ? roll.failure.detail : roll.rejection;
+  if (!reason.empty()) result.set("reason", reason);
+  return result;
+}
+
 }  // namespace
 
 Json result_of(const records::Roll& roll) {
@@ -46,13 +53,14 @@ std::optional<operations::OperationStatus> unfinished_operation(const records::S
   status.type = kOperationType;
   status.target = "cluster";
   status.by = roll.by;
+  status.node = roll.node;
   status.state = operations::OperationState::running;
   status.phase = to_string(roll.state);
   status.created = roll.started;
   status.started = roll.started;
   status.total = roll.nodes.size();
   status.done = count_done(roll);
-  status.result = std::make_shared<const Json>(result_of(roll));
+  status.result = std::make_shared<const Json>(result_with_reason(roll));
   if (!roll.failure.code.empty())
     status.problem = Error(ErrorCode::request_canceled, roll.failure.detail);
   return status;
@@ -67,9 +75,7 @@ void add_ended(const records::Roll& roll, operations::Operations& operations) {
                                                                .began = roll.started});
   operation->set_total(roll.nodes.size());
   operation->item_done(count_done(roll));
-  operation->add_result(result_of(roll));
-  const std::string& reason = roll.rejection.empty() ? roll.failure.detail : roll.rejection;
-  if (!reason.empty()) operation->add_result({{"reason", reason}});
+  operation->add_result(result_with_reason(roll));
   if (roll.state == records::RollState::cancelled) operations.cancel(*operation);
   Status outcome;
   if (roll.state == records::RollState::undone)
