@@ -37,7 +37,7 @@
 #include "goakt/node/node.h"
 #include "goakt/node/operations/ending_schedules.h"
 #include "goakt/node/operations/maintenance.h"
-#include "goakt/node/operations/move_operation.h"
+#include "goakt/node/operations/node_shutdown.h"
 #include "goakt/node/operations/operation_history.h"
 #include "goakt/node/remoting.h"
 #include "goakt/node/state_engine.h"
@@ -97,10 +97,7 @@ void store_at_stop(const operations::LocalNode& node, const config::Settings& se
                    operations::Operations& all) {
   const cluster::LossReport losses =
       node.stored().save_and_close(operations::grace_before_storing(settings));
-  if (losses.empty()) return;
-  const operations::OperationPtr stop = all.begin({"node.shutdown", node.name(), "shutdown", ""});
-  operations::report_losses(*stop, losses);
-  all.finish(*stop, Status());
+  operations::record_losses_of_stop(all, node.name(), losses);
 }
 
 }  // namespace

@@ -52,6 +52,11 @@ class GOAKT_INTERNAL_API LossReport {
 
   bool empty() const { return groups_.empty(); }
 
+  // See Loss::concerns_state().
+  bool concerns_state() const {
+    return groups_.contains(Kind::state) || groups_.contains(Kind::child);
+  }
+
   // Fails with invalid_argument, and names the losses, unless there are only those of the last two
   // kinds: what a parent does is up to the application, and dead letters were lost before.
   Status check_lossless() const;

@@ -279,6 +279,7 @@ OrProblem<OperationPtr> Drainer::begin(DrainRequest request) {
   const auto work = [this, request = std::move(request)](Operation& operation) {
     return run(operation, request);
   };
+  has_completed_ = false;
   auto started = runner_.start(description, work);
   if (started) operation_ = *started;
   return started;
@@ -383,6 +384,7 @@ coro::Task<Status> Drainer::run(Operation& operation, const DrainRequest& reques
                             (!requires_lossless && !has_refused_loss(operation.status(), ended)));
   const bool leaves = request.leaves && (is_complete || may_abandon_actors);
   const bool is_committed = (is_complete || leaves) && operation.commit();
+  has_completed_ = is_complete && is_committed;
   // A shutdown stops the node whatever becomes of its drain.
   if ((is_committed && leaves) || is_shutdown) {
     losses = forecast_stop(std::move(losses)).losses;
@@ -390,6 +392,7 @@ coro::Task<Status> Drainer::run(Operation& operation, const DrainRequest& reques
   }
   if (!losses.empty())
     deps_.log.info("the drain could not keep everything", {{"losses", losses.describe()}});
+  if (is_shutdown && ended && losses.concerns_state()) ended = failure_of_lossy_stop();
   if (!is_committed) {
     const NodeState after = request.keeps_cordoned || state_.has_cordon_rule() ? NodeState::cordoned
                                                                                : NodeState::active;
@@ -432,7 +435,7 @@ coro::Task<bool> Drainer::drain_for_shutdown(const Cause& cause,
   }
   runner_.strand().after(limits.deadline, [this] { cancel(); });
   co_await runner_.join(operation_);
-  co_return operation_->status().state == OperationState::succeeded;
+  co_return has_completed_;
 }
 
 }  // namespace goakt::operations

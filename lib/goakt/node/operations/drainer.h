@@ -72,7 +72,7 @@ class GOAKT_INTERNAL_API Drainer {
   coro::Task<> end();
   // Refuses further requests, and ends the drain that is running.
   coro::Task<> begin_shutdown();
-  // Runs a forced drain, after begin_shutdown(). Returns true if it has succeeded before its
+  // Runs a forced drain, after begin_shutdown(). Returns true if it has completed before its
   // deadline.
   coro::Task<bool> drain_for_shutdown(const Cause& cause, const cluster::MoveLimits& limits);
 
@@ -102,6 +102,8 @@ class GOAKT_INTERNAL_API Drainer {
   // The last operation. Until it has finished, only its work changes the state.
   OperationPtr operation_;
   bool is_shutting_down_ = false;
+  // The last operation has moved all that it could, whatever that has lost.
+  bool has_completed_ = false;
 };
 
 }  // namespace goakt::operations

@@ -207,6 +207,10 @@ void report_losses(Operation& operation, const cluster::LossReport& losses) {
   if (!losses.empty()) operation.add_result({{"losses", losses.to_json()}});
 }
 
+Status failure_of_lossy_stop() {
+  return fail(ErrorCode::system_shutting_down, "the node has stopped, but not without losses");
+}
+
 coro::Task<Status> report_interrupted(Operation& operation,
                                       const cluster::PlacementService& placement,
                                       MoveJournal::Contents journal) {

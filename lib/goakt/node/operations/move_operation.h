@@ -33,6 +33,8 @@ coro::Task<Status> run_moves(Operation& operation, cluster::PlacementService& pl
 
 // Sets `losses` in the result, if there are any.
 void report_losses(Operation& operation, const cluster::LossReport& losses);
+// Returns the outcome of a shutdown with losses, to which nobody has consented.
+Status failure_of_lossy_stop();
 
 // Ends an operation whose process has failed. It moves nothing: it waits for the relocation,
 // reports what has become of each actor, and fails.

@@ -24,6 +24,14 @@ Duration grace_before_storing(const config::Settings& settings) {
                             settings.get(config::kShutdownDrainTimeout));
 }
 
+void record_losses_of_stop(Operations& operations, const std::string& node,
+                           const cluster::LossReport& losses) {
+  if (losses.empty()) return;
+  const OperationPtr stop = operations.begin({"node.shutdown", node, "shutdown", ""});
+  report_losses(*stop, losses);
+  operations.finish(*stop, failure_of_lossy_stop());
+}
+
 bool NodeShutdown::is_another_in_service() const {
   const cluster::ClusterView view = deps_.view.get();
   return std::ranges::any_of(view.peers(), cluster::is_in_service);
@@ -101,12 +109,7 @@ coro::Task<> NodeShutdown::finish_forwarding() {
       deps_.log.warn(
           "this node still forwards messages to actors that have moved; some may be lost");
   }
-  if (!losses_.empty()) {
-    const OperationPtr stop = deps_.operations.begin(
-        {"node.shutdown", deps_.view.name_of(deps_.view.self_id()), "shutdown", ""});
-    report_losses(*stop, losses_);
-    deps_.operations.finish(*stop, Status());
-  }
+  record_losses_of_stop(deps_.operations, state_.name(), losses_);
   skipped_.request_stop();  // Nothing is left to skip.
 }
 

@@ -11,11 +11,16 @@
 #include <atomic>
 #include <optional>
 #include <stop_token>
+#include <string>
 
 namespace goakt::operations {
 
 // Returns how long an actor that remains on a stopping node may work before its snapshot is stored.
 GOAKT_INTERNAL_API Duration grace_before_storing(const config::Settings& settings);
+
+// Adds the operation "node.shutdown", which has failed to keep these. Does nothing without a loss.
+void record_losses_of_stop(Operations& operations, const std::string& node,
+                           const cluster::LossReport& losses);
 
 // Takes this node out of the cluster before its actors stop, as the settings shutdown.* say: it
 // drains the node, lingers for clients, and forwards the last messages. Thread-safe, except that
