@@ -1447,7 +1447,8 @@ components:
         id: {type: string, description: identifies the database; a backup has the same id}
         database: {type: string, examples: [SQLite 3.40.1]}
         actors: {type: integer, minimum: 0, description: rows with a state}
-        estimated: {type: boolean, description: "The tables are large, so actors, emptyRows, messages, reminders, activities, expiries and idempotencyKeys are estimates."}
+        estimated: {type: boolean, description: "The tables are large, so actors, storedActors, emptyRows, messages, reminders, activities, expiries and idempotencyKeys are estimates."}
+        storedActors: {type: integer, minimum: 0, description: spawned actors that outlast all nodes}
         emptyRows: {type: integer, minimum: 0, description: rows without a state}
         messages: {type: integer, minimum: 0, description: "waiting messages, without reminders"}
         reminders: {type: integer, minimum: 0, description: "those that grains have set"}

@@ -230,6 +230,7 @@ std::vector<Schema> make_schemas() {
         {"DEAD", "deadLetters", number, 65},
         {"DELAY", "messageDelaySeconds", seconds, 60},
         {"LAST EVENT", "lastEvent", number, 50},
+        {"STORED ACTORS", "storedActors", number, 45},
         wide({"KEYS", "idempotencyKeys", number, 30}),
         wide({"EMPTY ROWS", "emptyRows", number, 20}),
         wide({"ID", "id", text, 10})}},

@@ -389,6 +389,7 @@ class MemoryConnection final : public Connection {
     MutexLock lock(db_->mutex);
     StoreStatus status{.store = db_->store, .version = "memory", .last_event = db_->last_event};
     status.keys = std::ssize(db_->replies);
+    for (const auto& entry : db_->stored) status.stored_actors += entry.second.size();
     for (const auto& [id, actor] : db_->actors)
       ++(actor.state.type.empty() ? status.empty_rows : status.actors);
     for (const auto& [key, row] : db_->messages.rows()) {

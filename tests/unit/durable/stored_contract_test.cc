@@ -28,6 +28,7 @@ ON_EACH_ENGINE("a stored actor is written only over the expected token") {
   CHECK((stored_row(db, "a", "x") == StoredRows{{"x", -5, "n1", binary, "kids", binary}}));
   CHECK(stored_row(db, "another", "x").empty());
 
+  CHECK(value_of(db.status()).stored_actors == 2);
   const StoredBatch late{"n0", {{"x", 0, 7, "old", "", ""}, {"y", 5, 0}, {"z", 5, 8, "old"}}};
   CHECK((value_of(db.write_stored("a", late)) == StoredTokens{-5, 6, 0}));
 

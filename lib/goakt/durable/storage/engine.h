@@ -411,6 +411,8 @@ struct StoreStatus {
   std::int64_t last_event = 0;  // the highest position that was assigned
   std::int64_t keys = 0;        // idempotency keys, including expired ones that are still stored
   bool is_estimate = false;     // A table is too large to be counted.
+  // Spawned ones, of all clusters that share the store.
+  std::int64_t stored_actors = 0;
 };
 
 // The database row of a durable grain that has a stored state, as it is returned for inspection.

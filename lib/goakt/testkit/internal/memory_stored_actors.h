@@ -55,6 +55,8 @@ class MemoryStoredActors {
     return static_cast<std::int64_t>(adopted);
   }
 
+  std::int64_t size() const { return std::ssize(rows_); }
+
  private:
   std::map<std::string, StoredRow> rows_;
 };

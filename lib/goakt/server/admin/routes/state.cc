@@ -83,6 +83,7 @@ HandlerResult get_store(const Request&, const StateStore& store) {
   json.set("emptyRows", status->empty_rows).set("messages", status->messages);
   json.set("reminders", status->reminders).set("failedMessages", backlog->failed);
   json.set("activities", status->activities).set("expiries", status->expiries);
+  json.set("storedActors", status->stored_actors);
   json.set("messageDelaySeconds", std::chrono::duration<double>(backlog->delay).count());
   json.set("lastEvent", status->last_event).set("idempotencyKeys", status->keys);
   json.set("lostActors", backlog->lost_actors).set("deadLetters", backlog->dead_letters);

@@ -39,7 +39,8 @@ Result<StoreStatus> ServerConnection::status() {
                      .expiries = row.number(0, 9),
                      .last_event = row.number(0, 5),
                      .keys = row.number(0, 6),
-                     .is_estimate = row.number(0, 7) != 0};
+                     .is_estimate = row.number(0, 7) != 0,
+                     .stored_actors = row.number(0, 10)};
 }
 
 Result<std::vector<ActorRow>> ServerConnection::list_actors(std::string_view prefix,

@@ -79,6 +79,7 @@ StoreStatus Maintenance::status(Uuid store) {
   status.actors = count("stamps");
   status.empty_rows = count("empty_rows");
   status.keys = count("replies_by_expiry");
+  status.stored_actors = count("sqlite_autoindex_stored_actors_1");
   status.last_event = db_.number("maintenance.last_assigned_position");
   return status;
 }

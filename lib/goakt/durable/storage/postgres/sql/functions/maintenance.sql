@@ -7,11 +7,12 @@ CREATE FUNCTION sample_percentage(relation regclass) RETURNS float8
 -- Extrapolates from a sample, because the planner's statistics may be missing or hours old.
 CREATE FUNCTION store_status(caller text[], OUT server_version text, OUT states bigint, OUT empty_rows bigint,
   OUT sent bigint, OUT reminders bigint, OUT last_event bigint, OUT keys bigint, OUT is_estimate bool,
-  OUT activities bigint, OUT expiries bigint) AS $$
+  OUT activities bigint, OUT expiries bigint, OUT spawned bigint) AS $$
 DECLARE
   of_actors float8;
   of_messages float8;
   of_replies float8;
+  of_spawned float8;
 BEGIN
   PERFORM guard(caller);
   server_version := split_part(current_setting('server_version'), ' ', 1);
@@ -19,13 +20,15 @@ BEGIN
   of_actors := sample_percentage('actors');
   of_messages := sample_percentage('messages');
   of_replies := sample_percentage('replies');
-  is_estimate := least(of_actors, of_messages, of_replies) < 100;
+  of_spawned := sample_percentage('stored_actors');
+  is_estimate := least(of_actors, of_messages, of_replies, of_spawned) < 100;
   SELECT count(*) FILTER (WHERE type <> '') * 100 / of_actors, count(*) FILTER (WHERE type = '') * 100 / of_actors
     INTO states, empty_rows FROM actors TABLESAMPLE SYSTEM (of_actors) REPEATABLE (0);
   SELECT count(*) FILTER (WHERE kind = 'message') * 100 / of_messages, count(*) FILTER (WHERE kind = 'reminder') * 100 / of_messages,
     count(*) FILTER (WHERE kind = 'activity') * 100 / of_messages, count(*) FILTER (WHERE kind = 'expiry') * 100 / of_messages
     INTO sent, reminders, activities, expiries FROM messages TABLESAMPLE SYSTEM (of_messages) REPEATABLE (0);
   SELECT count(*) * 100 / of_replies INTO keys FROM replies TABLESAMPLE SYSTEM (of_replies) REPEATABLE (0);
+  SELECT count(*) * 100 / of_spawned INTO spawned FROM stored_actors TABLESAMPLE SYSTEM (of_spawned) REPEATABLE (0);
 END $$ LANGUAGE plpgsql;
 
 -- The bytes are those that autovacuum has last seen, because pg_total_relation_size waits for locks.
