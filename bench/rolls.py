@@ -23,6 +23,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tests"))
 import series
 
 from support import build
+from support.admin import admin_of
 from support.rolls import RolledCluster, Traffic, result_of
 from support.waiting import eventually
 
@@ -51,7 +52,8 @@ def seconds_for_each_empty_node() -> float:
             cluster.await_command(roll, number)
             stopped = time.monotonic()
             cluster.replace(number)
-            cluster.started[number].ready()
+            # The log already has the line "goaktd ready" of the previous process.
+            admin_of(cluster.started[number]).close()
             cluster.end_command()
             restarts += time.monotonic() - stopped
         result_of(roll)

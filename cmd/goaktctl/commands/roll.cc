@@ -50,7 +50,7 @@ struct RollOptions {
 };
 
 constexpr const char* kRollTarget = "/v1/cluster/roll";
-constexpr goakt::Backoff kRollPause{milliseconds(50), milliseconds(250)};
+constexpr goakt::Backoff kRollPause{milliseconds(25), milliseconds(100)};
 // A step may examine all actors. So a long wait has longer pauses.
 constexpr milliseconds kShortWait{5'000};
 constexpr milliseconds kLongPause{1'000};

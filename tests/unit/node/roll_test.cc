@@ -157,6 +157,17 @@ TEST_CASE("roll: it waits less than a second for an empty node") {
   CHECK((world.seen.now - restarted < 1s));
 }
 
+TEST_CASE("roll: it watches an empty node while partitions move, and goes on when they rest") {
+  World world(3);
+  world.step_until(RollState::settling);
+  world.seen.are_partitions_moving = true;
+  for (int i = 0; i < 20; ++i) world.step();
+  CHECK(world.waits_for == "the cluster to settle: partitions of the registry are moving");
+  world.seen.are_partitions_moving = false;
+  world.step();
+  CHECK(to_string(world.record.state) == "checking");
+}
+
 TEST_CASE("roll: an updated node is unproven until its verdict, and again after a rejection") {
   World world(3);
   const auto probation = [&] { return probation_in(world.record, world.record.nodes.front()); };
@@ -238,12 +249,17 @@ TEST_CASE("roll: it goes on after the operator has restarted a node that never b
   CHECK(world.updated.size() == 3);
 }
 
+struct Attempts {
+  std::uint64_t all = 0;
+  std::uint64_t failed = 0;
+};
+
 roll::Totals totals(std::uint64_t all, std::uint64_t failed) {
-  return {{"cart", {.attempts = {all, failed}, .actors = 1, .last_error = "boom"}}};
+  return {{"cart", {.counts = {all, failed}, .actors = 1, .last_error = "boom"}}};
 }
 
 // Before the watch, the old version has had 1,000 attempts, of which `before` have failed.
-roll::Verdict verdict(std::uint64_t before, records::Attempts of_old, records::Attempts of_new) {
+roll::Verdict verdict(std::uint64_t before, Attempts of_old, Attempts of_new) {
   roll::Trials trials;
   roll::mark(trials, totals(1'000, before), {});
   return roll::judge(trials, totals(1'000 + of_old.all, before + of_old.failed),
@@ -257,9 +273,19 @@ TEST_CASE("roll: the judgement names a kind that fails more often than before") 
   CHECK(verdict(100, {1'000, 100}, {100, 60}).worse != "");
   CHECK(verdict(0, {100, 0}, {1, 1}).worse == "");
   CHECK(verdict(0, {100, 0}, {1, 1}).suspicion != "");
-  CHECK(!verdict(0, {100, 0}, {1, 1}).is_suspicion_firm);
-  CHECK(verdict(0, {100, 0}, {4, 2}).is_suspicion_firm);
   CHECK(verdict(0, {100, 0}, {0, 0}).awaits_messages);
+}
+
+TEST_CASE("roll: a watch lasts longer if its result is unclear") {
+  CHECK(verdict(0, {100, 0}, {5, 5}).rejection_after(0s, 3s) != "");
+  const roll::Verdict suspected = verdict(0, {100, 0}, {1, 1});
+  CHECK(suspected.rejection_after(7s, 3s) == "");
+  CHECK(!suspected.passes_after(7s, 3s));
+  CHECK(suspected.rejection_after(8s, 3s) == suspected.suspicion);
+  CHECK(!verdict(0, {100, 0}, {0, 0}).passes_after(7s, 3s));
+  CHECK(verdict(0, {100, 0}, {0, 0}).passes_after(8s, 3s));
+  CHECK(!verdict(0, {0, 0}, {0, 0}).passes_after(2s, 3s));
+  CHECK(verdict(0, {0, 0}, {0, 0}).passes_after(3s, 3s));
 }
 
 TEST_CASE("roll: an outage that begins during the watch and hits both versions is no alarm") {
@@ -273,11 +299,11 @@ TEST_CASE("roll: versions that fail equally often are not told apart") {
   std::mt19937 random(1);
   for (const unsigned percent : {1U, 10U, 50U, 95U}) {
     for (int watch = 0; watch < 10; ++watch) {
-      const auto attempt = [&](records::Attempts& attempts) {
+      const auto attempt = [&](Attempts& attempts) {
         ++attempts.all;
         if (random() % 100 < percent) ++attempts.failed;
       };
-      records::Attempts of_old, of_new;
+      Attempts of_old, of_new;
       for (int i = 1; i <= 4'000; ++i) {
         attempt(i % 20 == 0 ? of_new : of_old);
         if (i % 100 == 0) CHECK(verdict(std::uint64_t{10} * percent, of_old, of_new).worse == "");

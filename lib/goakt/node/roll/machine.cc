@@ -324,8 +324,9 @@ class Advance : Transition {
     if (std::string reason = verdict.rejection_after(watched, in_.stable); !reason.empty())
       return reject(std::move(reason));
     Obstacle obstacle = find_obstacle({});
-    if (!obstacle && seen_.are_partitions_moving)
-      obstacle.detail = "partitions of the registry are moving";
+    const Obstacle moving{seen_.are_partitions_moving ? "partitions of the registry are moving" : ""};
+    // Without actors, there is no share that would need the registry, so the watch can begin.
+    if (!obstacle && !verdict.is_empty) obstacle = moving;
     if (obstacle) {
       // The time of the state is kept, so that a cluster that never settles ends the wait.
       roll_.state = RollState::settling;
@@ -336,6 +337,7 @@ class Advance : Transition {
       step_.waits_for = "the cluster to stay settled";
       return;
     }
+    if (moving) return wait("the cluster to settle", moving);
     note_passed(roll_.kinds, of_new);
     if (node().progress == NodeProgress::done) return go_to_next_node();
     if (in_.verifies) return enter(RollState::verifying);

@@ -111,13 +111,14 @@ class Transition {
 
   void wait(const std::string& goal, const Obstacle& obstacle) {
     step_.waits_for = goal + ": " + obstacle.detail;
-    const Duration granted = roll_.state == RollState::settling ? in_.stable : Duration();
+    const bool is_judging =
+        roll_.state == RollState::settling || roll_.state == RollState::watching;
+    const Duration granted = is_judging ? in_.stable : Duration();
     if (in_.wait_timeout == Duration() || seen_.now - roll_.since - granted < in_.wait_timeout)
       return;
     RollFailure failure{"wait-timeout", "gave up waiting for " + std::exchange(step_.waits_for, {}),
                         obstacle.hint};
-    if (roll_.state == RollState::restarting || roll_.state == RollState::settling)
-      return fail_update(std::move(failure));
+    if (roll_.state == RollState::restarting || is_judging) return fail_update(std::move(failure));
     stop(std::move(failure));
   }
 
