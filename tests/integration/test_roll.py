@@ -80,7 +80,26 @@ def test_only_the_latest_run_takes_steps_and_a_step_can_be_repeated(folder):
         assert step(run="a", reportedTurn=draining["turn"])["refusal"]["code"] == "roll-conflict"
         assert request(node, "DELETE", "/v1/cluster/roll")[1]["state"] == "cancelled"
         assert is_clean(node)
-        eventually("the audit log", lambda: {line["method"] for line in node.lines("request") if "/v1/cluster/roll" in line["path"]} >= {"POST", "DELETE"})
+        eventually("the audit log", lambda: "DELETE" in [line["method"] for line in node.lines("request")])
+        audited = [line["status"] for line in node.lines("request") if line["path"] == "/v1/cluster/roll/step"]
+        assert audited[-4:] == [200, 503, 200, 200], "a beginning, an error, a take-over and a refusal, but no step in between"
+
+
+@pytest.mark.timing
+def test_the_restart_of_a_node_is_no_critical_finding(folder):
+    def is_healthy_until(condition):
+        def look():
+            report = request(cluster.started[0], "GET", "/v1/cluster/check")[1]
+            invariant(report["healthy"], report)
+            return condition()
+        eventually("the restart goes on", look)
+
+    with RolledCluster(folder, 3) as cluster:
+        cluster.launch_all()
+        cluster.started[2].process.terminate()
+        is_healthy_until(lambda: cluster.started[2].process.poll() is not None)
+        node = cluster.launch(2)
+        is_healthy_until(lambda: request(node, "GET", "/readyz?verbose=true")[0] == 200)
 
 
 def rolls_in_history(node):

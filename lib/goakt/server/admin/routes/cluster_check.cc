@@ -82,6 +82,17 @@ bool has_kind(const std::vector<Observation>& seen, FindingKind kind) {
   });
 }
 
+// A member joins before it has started, which is no fault unless it takes long, and leaves after it
+// has stopped.
+bool is_coming_or_going(const cluster::Member& member, const Json& refusal) {
+  constexpr std::chrono::seconds kUsualStart{10};
+  const std::string code = refusal.text("code");
+  if (code == problem_code(Problem::stopping))
+    return member.status.state == cluster::NodeState::leaving;
+  return code == problem_code(Problem::starting) &&
+         SystemClock::instance().wall() - member.gossip.since < kUsualStart;
+}
+
 HandlerResult check_cluster(const Router& here, const operations::LocalNode& node,
                             node::Remoting* remoting, const Request& request) {
   const auto unmet = check_conditions(request, node);
@@ -111,7 +122,7 @@ HandlerResult check_cluster(const Router& here, const operations::LocalNode& nod
     for (const Json& finding : document.items("items")) seen.push_back({finding, member.name});
     if (response.status == 200)
       compared.push_back(member);
-    else
+    else if (!is_coming_or_going(member, document))
       observe_here({member_finding(FindingKind::responds, member.name,
                                    "does not report its findings: " + document.text("detail"))});
   }
