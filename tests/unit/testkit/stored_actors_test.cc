@@ -2,6 +2,7 @@
 
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/ports/prepared_spawn.h"
+#include "goakt/actor/ports/probation.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/node/cluster_services.h"
 #include "goakt/testkit/cluster/process.h"
@@ -174,6 +175,31 @@ TEST_CASE("stored actors: a checkpoint survives a crash, and an idle actor takes
     CHECK(add(cluster, "site") == 3);
     CHECK(add(cluster, "site/own") == 4);
   }
+}
+
+// The meter "m" has counted to 1 on node 0, and moves to node 1, which is on probation.
+void move_to_probation(TestCluster& cluster) {
+  spawn(cluster, 0, "m", "meter");
+  add(cluster, "m", 1);
+  goakt::set_probation(cluster.node(1).system(), 1, /*is_rejected=*/false);
+  cluster.drain(0);
+  cluster.uncordon(0);
+}
+
+TEST_CASE("stored actors: on probation, a row keeps its previous snapshot for five minutes") {
+  World world;
+  TestCluster cluster(1, {.nodes = 2}, counters(world));
+  move_to_probation(cluster);
+  CHECK(add(cluster, "m", 10) == 11);
+  std::int64_t expected = 1;
+  cluster.advance(4min + 50s);
+  SUBCASE("before their end") {}
+  SUBCASE("after their end") {
+    cluster.advance(20s);
+    expected = 11;
+  }
+  restart_all(cluster, /*crashes=*/true);
+  CHECK(add(cluster, "m") == expected);
 }
 
 TEST_CASE("stored actors: an older incarnation does not overwrite the checkpoint of a newer one") {
