@@ -49,7 +49,7 @@ def test_operations_and_the_losses_of_a_shutdown_outlast_all_nodes(folder):
         [again] = start(stack, cluster, 0)
         [drain], [stop] = operations(again, "node.drain"), operations(again, "node.shutdown")
         assert (drain["node"], drain["by"], lost(drain)) == ("n1", "shutdown", {("stopped", "bound")})
-        assert (stop["node"], lost(stop)) == ("n0", {("stopped", "last")})
+        assert (stop["node"], stop["state"], lost(stop)) == ("n0", "failed", {("stopped", "last")})
         found = json.loads(again.ctl("op", "get", "--wait", bundle, "-o", "json"))
         assert (found["state"], found["by"], found["node"]) == ("succeeded", "socket", "n1")
         assert request(again, "POST", f"/v1/operations/{bundle}/cancel", {})[0] == 409

@@ -4,9 +4,9 @@ import time
 import pytest
 
 from support import build
-from support.admin import create_actor, request, status_of
+from support.admin import create_actor, request
 from support.api import grain_path
-from support.cluster import NO_SPREAD
+from support.cluster import NO_SPREAD, rows
 from support.rolls import COMMAND, RolledCluster, Traffic, result_of
 from support.waiting import eventually, invariant
 
@@ -19,13 +19,6 @@ def two_nodes(folder, *flags):
 
 def state_of(node):
     return request(node, "GET", "/v1/nodes/self")[1]["state"]
-
-
-def assert_nothing_is_lost(traffic):
-    for name in traffic.actors:
-        statuses = [status for _, called, status in traffic.calls if called == name]
-        status, reply = traffic.ask(name, "Empty", {})
-        assert status == 200 and statuses.count(200) <= reply["message"]["calls"] <= len(statuses), name
 
 
 @pytest.mark.parametrize("fault, text", [
@@ -42,7 +35,10 @@ def test_a_broken_release_is_stopped_at_its_first_node_and_can_be_undone(folder,
         assert "rolled.faulty" in roll.errors() and text in roll.errors() and "rolled.sound" not in roll.errors()
         assert traffic.failed_share(started) <= 0.1
         assert state_of(cluster.started[1]) == "drained"
-        assert_nothing_is_lost(traffic)
+        traffic.assert_nothing_is_lost()
+
+        [unfinished] = rows(cluster.started[0], "op", "list", "--type=cluster.roll")[0]
+        assert unfinished["node"] == "n1" and text in cluster.started[0].ctl("op", "get", unfinished["id"])
 
         again = cluster.roll()
         assert result_of(again, 4) is None and "--undo-exec" in again.errors()
@@ -121,7 +117,7 @@ def test_the_supervisor_stops_an_actor_when_its_version_has_passed(folder):
 
 
 @pytest.mark.slow
-def test_a_version_that_has_stored_a_new_type_is_not_undone(folder):
+def test_a_version_that_has_stored_a_new_type_or_field_is_not_undone(folder):
     def ask_new_node(type_name, **message):
         status, reply = request(cluster.started[1], "POST", f"{grain_path('shop.cart/a')}/ask", {"type": f"shop.{type_name}", "message": message})
         return status == 200 and reply["message"]
@@ -135,8 +131,12 @@ def test_a_version_that_has_stored_a_new_type_is_not_undone(folder):
         cluster.restart_when_asked(roll, [1], f"--plugin={build.plugin('shop_v2')}", NEW)
         eventually("the verification", lambda: cluster.asked() == ["n1", "n1"])
         eventually("a state of the new type", lambda: ask_new_node("SetLabel", label="x"))
+        eventually("an event with a new field", lambda: ask_new_node("Add", amount=1))
+        eventually("it is in the feed", lambda: request(cluster.started[1], "GET", "/v1/state")[1]["lastEvent"])
         cluster.end_command(1)
         assert result_of(roll, 11) == {"n1": "unfinished", "n0": "pending"}
+        assert "not taken back: events with the new field shop.Added.currency, for example of shop.cart/a" in roll.errors()
+        assert "shop.Add.coupon" not in roll.errors() and "grams" not in roll.errors(), "one is not stored, and the other is accepted"
         assert "not taken back: states of the new type shop.LabeledCart, for example of shop.cart/a" in roll.errors()
         assert not (folder / "undone-n1").exists() and state_of(cluster.started[1]) == "active"
         assert eventually("the new node serves the rest", lambda: ask_new_node("GetLabel")) == {"label": "x"}
@@ -158,7 +158,7 @@ def test_a_release_that_hangs_is_rejected(folder):
         assert "handlers of the kind rolled.faulty hang" in roll.errors() and "not taken back" not in roll.errors()
         assert f'what hangs on n1 loses its messages and unsaved state at a restart: {hanging}"' in roll.errors()
         eventually("the actor has failed over", lambda: calls_of(cluster.started[0], hanging))
-        assert_nothing_is_lost(traffic)
+        traffic.assert_nothing_is_lost()
 
 
 @pytest.mark.long
@@ -198,21 +198,3 @@ def test_what_both_versions_have_is_no_alarm(folder, fault):
             cluster.restart_when_asked(roll, (1, 0), NEW)
             assert set(result_of(roll).values()) == {"restarted"}
         assert "nothing was tested" not in roll.errors()
-
-
-@pytest.mark.slow
-def test_a_pod_with_a_worse_version_is_not_ready_until_it_is_the_last(folder):
-    with two_nodes(folder) as cluster:
-        cluster.environment = {"KUBERNETES_SERVICE_HOST": "127.0.0.1"}
-        cluster.seeds = cluster.gossip[:1]
-        old = cluster.launch(0, "--cluster.app-version=1").ready()
-        new = cluster.launch(1, NEW, environment={"ROLLED_FAULT": "throw"}).ready()
-        cluster.settled()
-        with Traffic(cluster):
-            assert status_of(new, "/readyz") == 200
-            old.ctl("move", "faulty0", "--to", "n1", "--yes")
-            eventually("the new pod is not ready", lambda: status_of(new, "/readyz") == 503)
-            assert status_of(old, "/readyz") == 200
-            assert "new-version" in old.try_ctl("cluster", "check", "-o", "json").stdout
-        old.stop()
-        eventually("the last pod is ready", lambda: status_of(new, "/readyz") == 200)

@@ -8,7 +8,9 @@ import types
 import pytest
 
 from faults.runs import RECOVERY
+from pods.kubernetes import ROLLOUT
 from support import build
+from support.admin import request
 from support.rolls import Traffic
 from support.waiting import eventually
 
@@ -44,6 +46,13 @@ def expect_health(kubernetes):
     eventually(lambda: kubernetes.run("kubectl exec bank-0 -- goaktctl cluster check"))
 
 
+def application_findings(pod):
+    """Returns their details as one text."""
+    status, report = request(pod, "GET", "/v1/cluster/check")
+    assert status == 200, report
+    return " ".join(one["detail"] for one in report["findings"] if one["check"] == "application")
+
+
 def containers(pods):
     return [pod.container_id for pod in pods]
 
@@ -70,21 +79,23 @@ def test_the_documented_installation_serves_and_an_upgrade_keeps_its_secrets(fol
     expect_health(kubernetes)
 
 
-def test_a_release_that_throws_is_held_up_and_can_be_rolled_back(kubernetes, release, database):
-    release.install(database={"url": database.url}, plugins={"load": ["rolled_plugin"]}, config="admin.rate = 0")
-    old = release.ready()
-    with Traffic(types.SimpleNamespace(started=old)) as traffic:
-        # The first updated pod, bank-2, gets this actor when bank-1 drains.
-        eventually(lambda: old[0].ctl("move", "faulty0", "--to=bank-1", "--yes"))
+@pytest.mark.parametrize("replicas", [2, 3])
+def test_a_release_that_throws_is_held_up_and_can_be_rolled_back(kubernetes, release, database, replicas):
+    release.install(database={"url": database.url}, plugins={"load": ["rolled_plugin"]}, replicas=replicas)
+    *kept, replaced = release.ready(replicas)
+    with Traffic(types.SimpleNamespace(started=kept)) as traffic:
         release.upgrade(flags="", appVersion="1.1.0", env=[{"name": "ROLLED_FAULT", "value": "throw"}])
-        eventually("the finding", lambda: "new-version" in old[0].try_ctl("cluster", "check", "-o", "json").stdout, 2 * RECOVERY)
-        assert "timed out" in kubernetes.run("kubectl rollout status statefulset/bank --timeout=45s", code=1)
-        first, _, updated = kubernetes.pods()
-        assert first.container_id == old[0].container_id and first.is_ready
-        assert updated.uid != old[2].uid and not updated.is_ready
+        eventually("the rejection", lambda: "the total is wrong" in application_findings(kept[0]), ROLLOUT)
+        # This is longer than minReadySeconds.
+        assert "timed out" in kubernetes.run("kubectl rollout status statefulset/bank --timeout=35s", code=1)
+        *others, updated = kubernetes.pods()
+        assert containers(others) == containers(kept) and all(pod.is_ready for pod in others)
+        assert updated.uid != replaced.uid and not updated.is_ready
+        assert not request(updated, "GET", "/v1/actors")[1]["items"], "it has given its share back"
 
         kubernetes.run("helm rollback bank --wait; kubectl rollout status statefulset/bank")
-        assert release.ready(without=[updated])[0].container_id == old[0].container_id
+        assert containers(release.ready(replicas, without=[updated])[:-1]) == containers(kept)
+    eventually(traffic.assert_nothing_is_lost)
     for name in traffic.actors:
         eventually(f"{name} works", lambda name=name: traffic.ask(name, "Int64Value", 1)[0] == 200)
 

@@ -112,6 +112,13 @@ class Traffic(contextlib.AbstractContextManager):
                 if self.is_done.wait(0.002):
                     return
 
+    def assert_nothing_is_lost(self):
+        """Each actor has counted all calls that have succeeded, and no more than were made."""
+        for name in self.actors:
+            statuses = [status for _, called, status in self.calls if called == name]
+            status, reply = self.ask(name, "Empty", {})
+            assert status == 200 and statuses.count(200) <= reply["message"]["calls"] <= len(statuses), name
+
     def failed_share(self, since):
         statuses = [status for moment, _, status in self.calls if moment >= since]
         return sum(status != 200 for status in statuses) / len(statuses)
