@@ -12,7 +12,7 @@ spec:
   podManagementPolicy: Parallel
   # This differs from the default, which adds `partition: 0` and so gives every recreated pod the new revision, even a faulty one.
   updateStrategy: {type: RollingUpdate}
-  # Before the next pod is replaced, a new one gets work (cluster.grain-rebalance-delay), and judges its version.
+  # A new pod has passed with a share of the work when it becomes ready. This time also reveals a crash soon afterwards.
   # Older versions of Kubernetes ignore this with the policy Parallel.
   minReadySeconds: 30
   selector:
