@@ -1,7 +1,7 @@
 #include "goakt/durable/activities/activity_kind.h"
 
-#include "goakt/base/metrics/valid_text.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/base/metrics/valid_text.h"
 
 #include <algorithm>
 #include <chrono>

@@ -18,7 +18,8 @@ constexpr std::uint64_t kTellingAttempts = 10;
 
 // Laplace's estimate, which is never 0 or 1, and is a half if nothing is known.
 double estimated_ratio(const OutcomeCounts& counts) {
-  return (static_cast<double>(counts.failures()) + 1) / (static_cast<double>(counts.attempts()) + 2);
+  return (static_cast<double>(counts.failures()) + 1) /
+         (static_cast<double>(counts.attempts()) + 2);
 }
 
 // The versions run different actors, so the new one may fail about twice as often by chance.
@@ -106,8 +107,8 @@ Verdict judge(Trials& trials, const Totals& old_version, const Totals& new_versi
     if (trial.has_passed && of_old.attempts() == 0) continue;
     const std::string failures = "the kind " + kind + " has failed in " + failed_of_all(of_new) +
                                  " attempts, and with the old version in " +
-                                 failed_of_all(of_old.attempts() != 0 ? of_old : theirs.counts) + ": " +
-                                 ours.last_error;
+                                 failed_of_all(of_old.attempts() != 0 ? of_old : theirs.counts) +
+                                 ": " + ours.last_error;
     if (fails_more_often(of_new, tolerated_ratio(of_old, theirs.counts)))
       return {.worse = failures};
     // A supervisor may stop an actor at its first failure, so that no further evidence comes.

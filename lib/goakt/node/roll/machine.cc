@@ -281,7 +281,8 @@ class Advance : Transition {
     }
     // The drain has given the updated nodes more work than their share. After that of the last old
     // node, nothing runs at the same time to compare them with.
-    if (const Verdict verdict = compare(totals(true)); !verdict.worse.empty() && !old_members().empty())
+    if (const Verdict verdict = compare(totals(true));
+        !verdict.worse.empty() && !old_members().empty())
       return reject(verdict.worse);
     Obstacle obstacle = find_obstacle(roll_.node);
     if (!obstacle && !in_.is_forced && member()->state != "drained")
@@ -324,7 +325,8 @@ class Advance : Transition {
     if (std::string reason = verdict.rejection_after(watched, in_.stable); !reason.empty())
       return reject(std::move(reason));
     Obstacle obstacle = find_obstacle({});
-    const Obstacle moving{seen_.are_partitions_moving ? "partitions of the registry are moving" : ""};
+    const Obstacle moving{seen_.are_partitions_moving ? "partitions of the registry are moving"
+                                                      : ""};
     // Without actors, there is no share that would need the registry, so the watch can begin.
     if (!obstacle && !verdict.is_empty) obstacle = moving;
     if (obstacle) {

@@ -146,9 +146,9 @@ Result<records::OldStore> describe_store(const operations::LocalNode& node) {
            peer.status.app_build.digest != view.self().status.app_build.digest;
   };
   GOAKT_TRY(const storage::TypeCatalog stored, catalog_of(*database));
-  records::OldStore store =
-      describe_types(std::ranges::any_of(view.peers(), differs) ? stored : storage::TypeCatalog(),
-                     stored, node::storable_descriptors(node.kinds()), node.kinds().accepted_changes);
+  records::OldStore store = describe_types(
+      std::ranges::any_of(view.peers(), differs) ? stored : storage::TypeCatalog(), stored,
+      node::storable_descriptors(node.kinds()), node.kinds().accepted_changes);
   GOAKT_TRY(const storage::StoreStatus status, database->status());
   store.last_event = status.last_event;
   return store;

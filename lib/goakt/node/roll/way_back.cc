@@ -65,7 +65,8 @@ class WayBack : Transition {
       return found == nullptr || !is_serving(*found);
     };
     const auto out = static_cast<std::size_t>(std::ranges::count_if(roll_.nodes, is_out));
-    if (loaded != roll_.nodes.end() && !old_members().empty() && out < most_taken_out(roll_.nodes.size()))
+    if (loaded != roll_.nodes.end() && !old_members().empty() &&
+        out < most_taken_out(roll_.nodes.size()))
       return take_back(*loaded);
     if (!seen_.stored_rest) {
       step_.needs_stored_rest = true;

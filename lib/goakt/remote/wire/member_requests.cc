@@ -1,9 +1,9 @@
 #include "goakt/remote/wire/member_requests.h"
 
-#include "goakt/base/metrics/valid_text.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/metrics/plausible_work.h"
+#include "goakt/base/metrics/valid_text.h"
 #include "goakt/base/names.h"
 #include "goakt/remote/wire/belongings.h"
 #include "goakt/remote/wire/losses.h"

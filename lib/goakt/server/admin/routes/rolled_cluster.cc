@@ -186,7 +186,8 @@ std::string RolledCluster::release(const std::string& name) const {
   return response.status < 300 ? "" : Json::parse(response.body).value_or(Json()).text("detail");
 }
 
-void RolledCluster::give_share(const std::string& name, const std::vector<roll::SeenMember>& members) const {
+void RolledCluster::give_share(const std::string& name,
+                               const std::vector<roll::SeenMember>& members) const {
   const auto target = find_member(node, name);
   if (!target) return;
   const auto rules = node.registry()->maintenance.rules().cached();
