@@ -115,6 +115,49 @@ TEST_CASE("a turn ends after its quantum of messages") {
   CHECK(stage.journal.read() == "n n");
 }
 
+TEST_CASE("a turn ends when it has used its time, and an actor without further messages is idle") {
+  Stage stage;
+  const Pid pid = stage.spawn("a");
+  stage.journal.read();
+  for (int i = 0; i < 4; ++i)
+    CHECK(pid.tell(Do{[&](ReceiveContext&) {
+      stage.system.clock->advance(internal::kTurnSlice / 2);
+      stage.journal.write("n");
+    }}));
+  CHECK(!stage.system->run_until_idle(1));
+  CHECK(stage.journal.read() == "n n");
+  CHECK(!stage.system->run_until_idle(1));
+  CHECK(stage.journal.read() == "n n");
+  CHECK(internal::PidAccess::cell(pid)->inbox.seems_idle());
+}
+
+// Only time can end the turn of the slow actor, which never runs out of messages or budget.
+TEST_CASE("an actor with slow handlers gives its thread to another one") {
+  SpawnOptions options;
+  SUBCASE("on the workers") {}
+  SUBCASE("on another dispatcher") {
+    options.dispatcher = "single";
+  }
+  std::atomic<bool> has_begun{false};
+  std::atomic<bool> has_other_run{false};
+  Do again;
+  again.run = [&](ReceiveContext& ctx) {
+    has_begun = true;
+    std::this_thread::sleep_for(1ms);
+    if (!has_other_run) ctx.tell(ctx.self(), again);
+  };
+  SystemOptions one_thread{.throughput_budget = 1'000'000, .workers = 1};
+  one_thread.dispatchers = {{"single", 1}};
+  auto system = threaded_system(std::move(one_thread));
+  const Pid slow = spawn_scripted(*system, "slow", {}, options);
+  const Pid other = spawn_scripted(*system, "other", {}, options);
+  CHECK(slow.tell(again));
+  CHECK(eventually([&] { return has_begun.load(); }));
+  CHECK(other.tell(Do{[&](ReceiveContext&) { has_other_run = true; }}));
+  CHECK(eventually([&] { return has_other_run.load(); }));
+  has_other_run = true;
+}
+
 TEST_CASE("control messages come before user messages, also in the middle of a turn") {
   Stage stage;
   const Pid target = stage.spawn("target");

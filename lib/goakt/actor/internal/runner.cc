@@ -466,6 +466,12 @@ bool Runner::run_control(Cell& cell) {
   return !this_thread.gone;
 }
 
+// An actor that has nothing left to do becomes idle instead, which spares it another turn.
+[[gnu::noinline]] bool Runner::is_out_of_time(const Cell& cell) const {
+  return (has_waiting(cell) || !cell.inbox.seems_empty()) &&
+         (!end_ms_ || cell.system->now_ms() >= *end_ms_);
+}
+
 // The time of the actor's last activity, for passivation and eviction. They do not need a finer
 // clock than one that is read every few turns.
 [[gnu::always_inline]] inline std::int64_t Runner::now_ms(const System& system) {
@@ -512,6 +518,7 @@ TurnEnd Runner::run(Cell& cell, const std::uint32_t allowance) {
   [[maybe_unused]] TimePoint ended = began;
 
   std::uint32_t budget = allowance;
+  const std::uint32_t first_beat = system.watchdog.beat();
   // The actor is idle from the end of its work on, so the time is stored then.
   const auto stamp = [&](std::int64_t now) {
     cell.last_activity_ms.store(now, std::memory_order_relaxed);
@@ -547,7 +554,9 @@ TurnEnd Runner::run(Cell& cell, const std::uint32_t allowance) {
       if (handle_next<kPlain>(cell)) {
         if (!kPlain && !this_thread.gone && cell.has(kCountPassivation)) passivate_by_count(cell);
         if (!kPlain && this_thread.gone) break;
-        if (GOAKT_UNLIKELY(--budget == 0 || (!kPlain && gives_way_))) {
+        if (GOAKT_UNLIKELY(--budget == 0 || (!kPlain && gives_way_)) ||
+            (GOAKT_UNLIKELY(system.watchdog.beat() - first_beat >= slice_of_beat_) &&
+             is_out_of_time(cell))) {
           const std::int64_t now = now_ms(system);
           if (GOAKT_UNLIKELY(
                   is_mark_due(cell.last_activity_ms.load(std::memory_order_relaxed), now)))
@@ -647,7 +656,11 @@ TurnEnd run_turn(Cell& cell) {
   const MessageType* const outer_handling = this_thread.handling;
   const GateScope ungated(nullptr);
   ensure_signal_stack();
-  Runner runner(state);
+  // The order of a seeded system must not depend on the real time.
+  const System& system = *cell.system;
+  const bool is_timed = !system.dispatcher.seeded() || !system.has_real_clock;
+  Runner runner(state,
+                is_timed ? std::optional(system.now_ms() + kTurnSlice.count()) : std::nullopt);
   ReceiveContext* const outer_context = std::exchange(this_thread.context, &runner.context());
   const TurnEnd end = runner.turn(cell);
   this_thread.context = outer_context;

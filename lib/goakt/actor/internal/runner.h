@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string_view>
 
 // The turn of an actor, and its mailbox behind the inbox.
@@ -24,7 +25,13 @@ class System;
 // turns, so that a turn with one message costs little more than the handler itself.
 class Runner {
  public:
-  explicit Runner(TurnState& state) : state_(state), ctx_(ReceiveAccess::make(Pid())) {}
+  // A worker times its turns by the watchdog's beat. For the one turn of another thread, `end_ms`
+  // is the value of System::now_ms() at which it has used its time.
+  explicit Runner(TurnState& state, std::optional<std::int64_t> end_ms = {})
+      : state_(state),
+        ctx_(ReceiveAccess::make(Pid())),
+        end_ms_(end_ms),
+        slice_of_beat_(end_ms ? 0 : static_cast<std::uint32_t>(kTurnSlice.count())) {}
 
   Runner(const Runner&) = delete;
   Runner& operator=(const Runner&) = delete;
@@ -52,11 +59,15 @@ class Runner {
   bool handle_next(Cell& cell);
   void handle_control(Cell& cell, Envelope* message);
   bool run_control(Cell& cell);
+  bool is_out_of_time(const Cell& cell) const;
   std::int64_t now_ms(const System& system);
   void read_clock(const System& system, std::uint32_t beat);
 
   TurnState& state_;
   ReceiveContext ctx_;
+  const std::optional<std::int64_t> end_ms_;
+  // is_out_of_time() is asked only when the beat has advanced by so much during a turn.
+  const std::uint32_t slice_of_beat_;
   bool gives_way_ = false;  // The turn ends before its allowance does.
 };
 

@@ -21,10 +21,14 @@ namespace goakt::internal {
 
 struct Worker;
 
+// A turn ends after SystemOptions::throughput_budget messages, or with the first handler that
+// returns after about this time.
+inline constexpr std::chrono::milliseconds kTurnSlice{2};
+
 // What a turn left behind.
 enum class TurnEnd : std::uint8_t {
   idle,     // Nothing is left to do. Other threads may run or release the cell: do not touch it.
-  yielded,  // The turn has used up its budget: schedule the actor again.
+  yielded,  // The turn has used up its budget or time: schedule the actor again.
 };
 
 // Runs the turns that the worker's pool has for it, until the pool stops.

@@ -10,7 +10,8 @@ namespace goakt::internal {
 
 namespace {
 
-// The period of the checks for a pool with a poller, which bounds the delay of its connections.
+// The period of the checks for a pool with a poller, which bounds the delay of its connections, and
+// for any pool while its turns are long.
 constexpr std::chrono::milliseconds kPollingPeriod{1};
 // The period for other pools, and for the measurement of a handler, which asks the kernel.
 constexpr std::chrono::milliseconds kStallPeriod{50};
@@ -82,12 +83,11 @@ void Watchdog::end_unsampled_work() {
 }
 
 // Returns false after stop().
-bool Watchdog::wait_for_check() {
+bool Watchdog::wait_for_check(Duration time) {
   MutexLock lock(mutex_);
   // Only a check notices that a stall has ended.
   if (stopping_ || pool_.is_watched() || !stalled_.empty())
-    return !changed_.wait_for(lock, period(),
-                              [this]() GOAKT_REQUIRES(mutex_) { return stopping_; });
+    return !changed_.wait_for(lock, time, [this]() GOAKT_REQUIRES(mutex_) { return stopping_; });
   // The pool changes its flag before it calls on_watch(), so the next watch is yet to set the
   // timer.
   awaits_first_check_ = true;
@@ -101,9 +101,13 @@ bool Watchdog::wait_for_check() {
 
 void Watchdog::run() {
   std::vector<std::uint32_t> job_marks;
-  while (wait_for_check()) {
-    const Clock::time_point now = Clock::now();
-    beat_.fetch_add(1, std::memory_order_relaxed);
+  TimePoint now = Clock::now();
+  TimePoint hurries_until = now;
+  while (wait_for_check(now < hurries_until ? kPollingPeriod : period())) {
+    const TimePoint previous = std::exchange(now, Clock::now());
+    beat_.store(static_cast<std::uint32_t>(now.time_since_epoch() / std::chrono::milliseconds(1)),
+                std::memory_order_relaxed);
+    if (has_long_turns(now - previous)) hurries_until = now + kStallPeriod;
     sample_work(now);
     std::vector<Stall> stalled;
     bool is_active = pool_.has_polled_since(now - period());
@@ -114,6 +118,19 @@ void Watchdog::run() {
       pool_.try_unwatch();
     set_stalled(std::move(stalled));
   }
+}
+
+// Returns true if the turns of a busy worker may have been longer than their slice since the last
+// check.
+bool Watchdog::has_long_turns(Duration since_check) const {
+  for (std::size_t i = 0; i < observed_.size(); ++i) {
+    const Worker& worker = pool_.worker(i);
+    const std::uint64_t turns = worker.turns.load(std::memory_order_relaxed) - observed_[i].turn;
+    if (worker.turn.running.load(std::memory_order_relaxed) != nullptr &&
+        turns <= static_cast<std::uint64_t>(since_check / kTurnSlice))
+      return true;
+  }
+  return false;
 }
 
 void Watchdog::sample_work(Clock::time_point now) {

@@ -21,6 +21,7 @@ namespace goakt::internal {
 // A thread that watches the workers, to limit the harm of handlers that do not return. While
 // workers run actors, it checks them periodically:
 //
+// - It advances beat(), by which a worker sees that a turn has used its time.
 // - If a worker is still in the same turn (one uninterrupted run of an actor) as at the previous
 //   check, the watchdog makes the actors in that worker's run queue available to other workers. A
 //   turn that exceeds SystemOptions::stall_warning is reported once, as a warning.
@@ -68,7 +69,8 @@ class Watchdog {
   // For WorkerPool::on_watch.
   void on_watch(bool is_watched);
 
-  // Changes with each check, and thus while workers run actors: a clock that costs one load.
+  // The time of the last check in milliseconds, which wraps around: a clock that costs one load,
+  // and that advances while workers run actors.
   std::uint32_t beat() const { return beat_.load(std::memory_order_relaxed); }
 
   std::uint64_t stalls() const { return stalls_.load(std::memory_order_relaxed); }
@@ -108,8 +110,9 @@ class Watchdog {
   };
 
   Duration period() const;
-  bool wait_for_check();
+  bool wait_for_check(Duration time);
   void run();
+  bool has_long_turns(Duration since_check) const;
   bool check_worker(std::size_t index, Clock::time_point now, std::vector<Stall>& stalled);
   static void measure(ObservedHandler& handler, const Worker& worker, Clock::time_point now);
   void set_stalled(std::vector<Stall> stalled);
