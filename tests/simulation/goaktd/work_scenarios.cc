@@ -70,6 +70,22 @@ void shifting_hot_spots(Deployment& cluster) {
   within(0s, "the grains stay", [&] { return work::restless(all, cluster.nodes()); });
 }
 
+// Each hot spot lasts for 20 seconds, and must be divided early enough to double the rate.
+void brief_hot_spots(Deployment& cluster) {
+  outwait_spread();
+  const work::Grains all = activate_on_each(12, cluster);
+  for (auto first = all.begin(); first != all.end(); first += 12) {
+    const work::Grains hot(first, first + 12);
+    const TimePoint end = os::now() + 20s;
+    work::keep_busy(hot, 10ms);
+    await_division(10s, hot, cluster.nodes(), 5);
+    os::sleep(end - os::now());
+    work::keep_busy(hot, 0ms);
+  }
+  within(0s, "the grains stay", [&] { return work::restless(all, cluster.nodes()); });
+  work::finish(all);
+}
+
 // All calls enter through one idle node, whose `local` placement competes with the targets.
 void callers_on_one_node(Deployment& cluster) {
   outwait_spread();
@@ -208,8 +224,8 @@ void spread_keeps_busy_grains(Deployment& cluster) {
   }
   work::keep_busy(busy, kHandlerTime);
   late.start();
-  // The spread begins after 15 seconds, and a round of shedding at least 12 seconds later.
-  expect_no_move(24s, busy);
+  // The spread begins after 15 seconds, and a round of shedding at least 5 seconds later.
+  expect_no_move(18s, busy);
   await_division(90s, busy, cluster.nodes(), 3);
   within(0s, "the grains stay", [&] { return work::restless(busy, cluster.nodes()); });
   work::finish(busy);
@@ -297,6 +313,7 @@ std::vector<Scenario> work_scenarios() {
   const DeploymentOptions usual{.flags = {one_worker}};
   return {
       {"shifting-hot-spots", usual, shifting_hot_spots},
+      {"brief-hot-spots", usual, brief_hot_spots},
       {"callers-on-one-node", usual, callers_on_one_node},
       {"even-and-indivisible-work", usual, even_and_indivisible_work},
       {"waiting-is-no-work", usual, waiting_is_no_work},

@@ -50,8 +50,8 @@ TEST_CASE("the load counts running and runnable actors for each worker") {
 TEST_CASE("a short burst does not saturate a node, and seconds of work do") {
   Feed feed;
   feed.run(1, 1s);
-  CHECK(feed.meter.work(feed.now).utilization < 0.3);
-  feed.run(1, 4s);
+  CHECK(feed.meter.work(feed.now).utilization < 0.6);
+  feed.run(1, 1'100ms);
   CHECK(feed.meter.work(feed.now).is_saturated());
 }
 

@@ -23,9 +23,9 @@ class GOAKT_INTERNAL_API ShedPacer {
   // For how long a member must have been too busy. This is four time constants of the moving
   // averages, so less than 2 % of the work that had ended before is still reported. That alone is
   // too little for the planner to move anything.
-  static constexpr Duration kPatience = std::chrono::seconds(12);
+  static constexpr Duration kPatience = std::chrono::seconds(5);
   // After a round, the smoothed figures mean nothing for this time.
-  static constexpr Duration kRest = std::chrono::seconds(8);
+  static constexpr Duration kRest = std::chrono::seconds(3);
   // A grain stays for kStay after a move, and moves at most twice within kMemory.
   static constexpr Duration kStay = std::chrono::minutes(2);
   static constexpr Duration kMemory = std::chrono::minutes(30);

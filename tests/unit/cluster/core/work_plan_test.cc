@@ -363,26 +363,26 @@ TEST_CASE_FIXTURE(Fleet, "a round is due when a saturated member has stayed abov
   const auto is_due = [&](Duration at) { return !pacer.observe(view(), start + at).empty(); };
   hosts[0].status.work = {12, 1};
   CHECK_FALSE(is_due(0s));
-  CHECK_FALSE(is_due(11s));
-  CHECK(pacer.observe(view(), start + 12s) == std::set{member_id(0)});
+  CHECK_FALSE(is_due(4s));
+  CHECK(pacer.observe(view(), start + 5s) == std::set{member_id(0)});
 
   SUBCASE("a rest") {
-    pacer.rest(start + 12s);
+    pacer.rest(start + 5s);
   }
   SUBCASE("a pause") {
     pacer.pause();
   }
   SUBCASE("a dip") {
     hosts[0].status.work = {1, 0.7};
-    CHECK_FALSE(is_due(13s));
+    CHECK_FALSE(is_due(6s));
     hosts[0].status.work = {12, 1};
   }
-  CHECK_FALSE(is_due(20s));
-  CHECK_FALSE(is_due(31s));
-  CHECK(is_due(32s));
+  CHECK_FALSE(is_due(8s));
+  CHECK_FALSE(is_due(12s));
+  CHECK(is_due(13s));
 
   hosts[1].status.work = hosts[2].status.work = {10, 0.95};
-  CHECK_FALSE(is_due(33s));
+  CHECK_FALSE(is_due(14s));
 }
 
 TEST_CASE_FIXTURE(Fleet, "a round is due for one idle member among many saturated ones") {
@@ -391,10 +391,10 @@ TEST_CASE_FIXTURE(Fleet, "a round is due for one idle member among many saturate
   ShedPacer pacer;
   const TimePoint start;
   pacer.observe(view(), start);
-  CHECK(pacer.observe(view(), start + 12s).empty());
+  CHECK(pacer.observe(view(), start + 5s).empty());
   hosts.back().status.work = {};
-  pacer.observe(view(), start + 13s);
-  CHECK(pacer.observe(view(), start + 25s).size() == 19);
+  pacer.observe(view(), start + 6s);
+  CHECK(pacer.observe(view(), start + 11s).size() == 19);
 }
 
 TEST_CASE_FIXTURE(Fleet, "work that had ended before the wait for a round moves no grain") {

@@ -20,7 +20,7 @@ struct Cell;
 // neither a Cell nor a clock. Thread-safe.
 class WorkMeter {
  public:
-  static constexpr std::chrono::seconds kTimeConstant{3};
+  static constexpr std::chrono::milliseconds kTimeConstant{1'250};
   // A sample stands for at most this time. The rest of its interval counts neither as work nor as
   // idle, because nothing is known about it.
   static constexpr std::chrono::milliseconds kLongestSample{250};
