@@ -516,8 +516,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Tells between nodes of {{ $labels.job }} wait for a full mailbox."
-          description: Run goaktctl cluster check for the actor. Speed it up, or limit the rate of its senders.
+          summary: "An actor or a node of {{ $labels.job }} gets more messages than it can handle."
+          description: Run goaktctl cluster check for its name. Speed it up, add members, or limit the rate of its senders.
           runbook_url: docs/reference/operations/troubleshooting.md#congested
 
       - alert: GoaktPlacementRulesUnsaved

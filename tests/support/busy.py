@@ -1,4 +1,5 @@
 """Nodes with one worker each, and callers that keep the kinds grains.busy and grains.worker of tests/integration/grain_plugin busy."""
+import asyncio
 import collections
 import contextlib
 import http.client
@@ -47,8 +48,8 @@ def actor(name):
     return f"/v1/actors/{name}/ask/grains.Work"
 
 
-def call(connection, path, body):
-    """Repeats a call with the same idempotency key until it succeeds, and returns the reply."""
+def call(connection, path, body, failures):
+    """Repeats a call with the same idempotency key until it succeeds, and returns the reply. Appends other statuses to `failures`."""
     headers = {"Content-Type": "application/json"}
     if path.startswith("/v1/grains/"):
         headers["Idempotency-Key"] = str(uuid.uuid4())
@@ -64,7 +65,42 @@ def call(connection, path, body):
         if status == 200:
             return json.loads(text)
         invariant(status in (429, 503, 504) and time.monotonic() < end, f"{path}: {status} {text}")
+        failures.append(status)
         time.sleep(0.01)
+
+
+Outcome = collections.namedtuple("Outcome", "sent status seconds path key")
+
+
+def offer(ports, choose_path, body, rate, is_over, timeout_ms=5000):
+    """Starts so many calls with keys each second, whatever becomes of the earlier ones, until is_over(seconds, outcomes).
+
+    Returns an Outcome for each, with times in seconds.
+    """
+    outcomes, idle, text = [], {port: [] for port in ports}, json.dumps(body)
+
+    async def one_call(port, begin):
+        sent, path, key = time.monotonic(), choose_path(), str(uuid.uuid4())
+        reader, writer = idle[port].pop() if idle[port] else await asyncio.open_connection("127.0.0.1", port)
+        writer.write(f"POST {path} HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\nIdempotency-Key: {key}\r\n"
+                     f"Request-Timeout: {timeout_ms}\r\nContent-Length: {len(text)}\r\n\r\n{text}".encode())
+        head = (await reader.readuntil(b"\r\n\r\n")).lower()
+        await reader.readexactly(int(head.partition(b"content-length:")[2].split()[0]))
+        outcomes.append(Outcome(sent - begin, int(head.split()[1]), time.monotonic() - sent, path, key))
+        idle[port].append((reader, writer))
+
+    async def run():
+        begin, tasks = time.monotonic(), []
+        while not is_over(time.monotonic() - begin, outcomes):
+            while len(tasks) < rate * (time.monotonic() - begin):
+                tasks.append(asyncio.create_task(one_call(ports[len(tasks) % len(ports)], begin)))
+            await asyncio.sleep(0.005)
+        await asyncio.gather(*tasks)
+        for connections in idle.values():
+            for _, writer in connections:
+                writer.close()
+    asyncio.run(run())
+    return outcomes
 
 
 class Callers:
@@ -75,6 +111,8 @@ class Callers:
         self.calls = []
         # The last reply for each path.
         self.latest = {}
+        # The statuses of the attempts that were repeated.
+        self.failures = []
         self.threads, self.errors = [], []
         self.is_stopping = False
 
@@ -93,7 +131,7 @@ class Callers:
             assert sorted(counts) == list(range(1, len(counts) + 1)), f"a call to {path} was lost or applied twice"
 
     def call(self, connection, path, body):
-        reply = self.latest[path] = call(connection, path, body)
+        reply = self.latest[path] = call(connection, path, body, self.failures)
         self.calls.append((time.monotonic(), path, reply))
         return reply
 

@@ -17,6 +17,7 @@
   X(dead_letter_receivers, evicted) \
   X(subscriber_events, evicted) \
   X(backlog_memory, refused) \
+  X(call_wait, refused) \
   X(open_asks, refused) \
   X(router_messages, refused) \
   X(forwarders, evicted) \

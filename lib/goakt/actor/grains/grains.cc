@@ -198,6 +198,11 @@ Duration Grains::activation_timeout(const GrainId& id) const {
                          : GrainOptions().activation_timeout;
 }
 
+bool Grains::is_known_elsewhere(const GrainId& id) const {
+  const auto& directory = system_.ports.grains;
+  return directory && id.validate() && directory->cached(id).actor != nullptr;
+}
+
 Status Grains::route(const GrainId& id, Message message, GrainSource source) {
   return route(id, std::move(message), source, Refused::dead_letter, /*uses_cache=*/true);
 }

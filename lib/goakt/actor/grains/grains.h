@@ -64,6 +64,9 @@ class Grains final : public GrainHooks {
   Status route(const GrainId& id, Message message, GrainSource source) override;
   void follow_tells(const Address& grain, const std::set<std::string_view>& senders) override;
   Duration activation_timeout(const GrainId& id) const override;
+  bool is_known_elsewhere(const GrainId& id) const override;
+
+  std::size_t waiting_messages() const override { return waiting_; }
 
   bool has_waiting_messages() const { return waiting_ != 0 || followed_ != 0; }
 

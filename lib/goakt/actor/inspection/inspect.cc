@@ -17,6 +17,7 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/base/thread_role.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace goakt {
@@ -262,6 +263,18 @@ std::vector<DeadLetterCount> dead_letters_by_cause(const ActorSystem& system) {
   for (const auto& [cause, count] : internal::System::of(system).dead_letters.by_cause())
     counts.push_back({cause, count});
   return counts;
+}
+
+RefusedCalls refused_calls(const ActorSystem& system) {
+  RefusedCalls refused;
+  for (const Pid& actor : internal::System::of(system).calls.recent_refusals()) {
+    if (!actor)
+      refused.lack_threads = true;
+    else if (const std::string path = actor.path(); !path.empty())
+      refused.actors.emplace_back(text_form(path));
+  }
+  std::ranges::sort(refused.actors);
+  return refused;
 }
 
 std::uint64_t expired_asks(const ActorSystem& system) {

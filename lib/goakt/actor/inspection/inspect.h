@@ -168,6 +168,14 @@ GOAKT_INTERNAL_API std::vector<DeadLetterCount> dead_letters_by_cause(const Acto
 // longer waited.
 GOAKT_INTERNAL_API std::uint64_t expired_asks(const ActorSystem& system);
 
+// Where calls have been refused in the last seconds, because they would have waited too long.
+struct RefusedCalls {
+  bool lack_threads = false;             // in the queue of the workers or of another pool
+  std::vector<std::string> actors = {};  // in the mailboxes of these, sorted
+};
+
+GOAKT_INTERNAL_API RefusedCalls refused_calls(const ActorSystem& system);
+
 // -- Options that can be changed while the system runs
 
 // Changes SystemOptions::stall_warning. Applies from the next check of the workers on.

@@ -75,6 +75,7 @@ struct CellExtension {
   std::shared_ptr<const Supervisor> supervisor;
   std::optional<Passivation> passivation;
   std::optional<Mailbox> mailbox;
+  bool has_own_order = false;  // the mailbox has a `queue`
   // Also set by the spawn, but released when the actor stops: other threads read it with
   // shared_mutex held.
   std::vector<std::shared_ptr<Dependency>> dependencies;

@@ -156,6 +156,10 @@ class GrainHooks : public Feature {
   virtual void follow_tells(const Address& grain, const std::set<std::string_view>& senders) = 0;
   // Returns how long an activation may take. For a kind that this node lacks, that is the default.
   virtual Duration activation_timeout(const GrainId& id) const = 0;
+  // Returns the number of messages that wait for their grains to be found or activated.
+  virtual std::size_t waiting_messages() const = 0;
+  // Returns true if a message for that grain goes straight to another node.
+  virtual bool is_known_elsewhere(const GrainId& id) const = 0;
 
   // Memory is short: begins to deactivate some idle grains. Reads all of them. Thread-safe.
   virtual void evict_idle() = 0;

@@ -162,6 +162,7 @@ void apply_options(Cell& cell, SpawnRequest& request) {
     if (o.mailbox) {
       x.mailbox = std::move(o.mailbox);
       x.queue = x.mailbox->make_queue();
+      x.has_own_order = x.queue != nullptr;
       if (x.mailbox->capacity() != 0) {
         x.admission = std::make_shared<Admission>(x.mailbox->capacity(), x.mailbox->overflow());
         flags |= kAdmission;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/backlog_guard.h"
+#include "goakt/actor/call_guard.h"
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/cell/cell_store.h"
@@ -155,6 +156,7 @@ class System {
   Passivator passivator;
   Evictor evictor;
   BacklogGuard backlogs{*this};
+  CallGuard calls{*this};
   EventStream events;
   DeadLetters dead_letters;
   Hooks hooks;

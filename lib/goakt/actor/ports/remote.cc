@@ -106,8 +106,8 @@ void RemoteAccess::tell_urgently(const Pid& to, Message message, const Pid& from
 namespace {
 
 // An error is the reply.
-void deliver_opened_ask(internal::System& system, RefView to, Message message,
-                        std::uint64_t origin) {
+void deliver_opened_ask(internal::System& system, RefView to, Message message, std::uint64_t origin,
+                        TimePoint now, TimePoint limit) {
   const Pid* const actor = to.handle();
   if (actor != nullptr && message.is<PoisonPill>())
     return static_cast<void>(actor->tell(std::move(message)));  // no reply
@@ -117,9 +117,11 @@ void deliver_opened_ask(internal::System& system, RefView to, Message message,
   if (to.grain() != nullptr && message.is<internal::FlushGrain>())
     return static_cast<void>(
         system.hooks.grains->route(*to.grain(), std::move(message), GrainSource::other_node));
-  Status sent = actor != nullptr && internal::is_starting(*actor)
-                    ? internal::deliver_early(*actor, message)
-                    : internal::deliver(system, to, message.release());
+  Status sent = system.calls.admit(to, message, limit - now, now);
+  if (sent)
+    sent = actor != nullptr && internal::is_starting(*actor)
+               ? internal::deliver_early(*actor, message)
+               : internal::deliver(system, to, message.release());
   if (!sent) internal::complete_with_error(origin, std::move(sent).error());
 }
 
@@ -161,7 +163,8 @@ void RemoteAccess::ask(RefView to, Message message, const Pid& from, TimePoint l
   }
   slot.word.store(word, std::memory_order_release);
   if (refusal) return static_cast<void>(internal::complete_with_error(origin, Error(*refusal)));
-  if (system.clock.now() < limit) return deliver_opened_ask(system, to, std::move(message), origin);
+  if (const TimePoint now = system.clock.now(); now < limit)
+    return deliver_opened_ask(system, to, std::move(message), origin, now, limit);
   // The timer may have fired while the slot was closed.
   system.expired_asks.fetch_add(1, std::memory_order_relaxed);
   time_out();

@@ -199,7 +199,7 @@ class GOAKT_INTERNAL_API RemoteAccess {
   // Sends an ask with `from` as the sender. The reply or the error goes to `handler`, which must
   // exist until then; at `limit` the error is request_timeout. An empty message only waits for the
   // limit. When the system stops, asks of that kind are not completed, except by an AskGroup. Never
-  // blocks: a full mailbox refuses the message.
+  // blocks: a full mailbox refuses the message, and so does a queue in which it would time out.
   void ask(RefView to, Message message, const Pid& from, TimePoint limit,
            RemoteAskHandler& handler) const;
   // As ActorSystem::ask_async, with `from` as the sender.

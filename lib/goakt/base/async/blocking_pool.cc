@@ -83,6 +83,7 @@ struct BlockingPool::State : std::enable_shared_from_this<State> {
       if (tasks.empty()) break;
       std::function<void()> task = std::move(tasks.front());
       tasks.pop_front();
+      ++begun;
       if (tasks.empty()) saturated_since.reset();
       lock.unlock();
       task();
@@ -135,6 +136,7 @@ struct BlockingPool::State : std::enable_shared_from_this<State> {
   std::thread last_ended GOAKT_GUARDED_BY(mutex);
   // The number of threads without a task, including those that are starting.
   std::size_t idle GOAKT_GUARDED_BY(mutex) = 0;
+  std::uint64_t begun GOAKT_GUARDED_BY(mutex) = 0;
   std::optional<TimePoint> saturated_since GOAKT_GUARDED_BY(mutex);
   bool awaits_retry GOAKT_GUARDED_BY(mutex) = false;
   bool is_closed GOAKT_GUARDED_BY(mutex) = false;
@@ -181,6 +183,11 @@ std::size_t BlockingPool::threads() const {
 std::size_t BlockingPool::queued() const {
   MutexLock lock(state_->mutex);
   return state_->tasks.size();
+}
+
+std::uint64_t BlockingPool::begun() const {
+  MutexLock lock(state_->mutex);
+  return state_->begun;
 }
 
 Duration BlockingPool::saturated_for() const {

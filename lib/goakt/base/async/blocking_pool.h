@@ -7,6 +7,7 @@
 #include <chrono>
 #include <concepts>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -50,6 +51,8 @@ class GOAKT_INTERNAL_API BlockingPool {
   std::size_t threads() const;
   // Returns the number of tasks that wait for a thread.
   std::size_t queued() const;
+  // Returns the number of tasks that have begun so far.
+  std::uint64_t begun() const;
   // Returns for how long tasks have been waiting because no thread was available, or zero.
   Duration saturated_for() const;
 

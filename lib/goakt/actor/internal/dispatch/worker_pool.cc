@@ -487,4 +487,10 @@ std::size_t WorkerPool::queued() const {
   return count;
 }
 
+std::uint64_t WorkerPool::begun() const {
+  std::uint64_t count = 0;
+  for (const auto& worker : workers_) count += worker->turns.load(std::memory_order_relaxed);
+  return count;
+}
+
 }  // namespace goakt::internal

@@ -234,6 +234,8 @@ class WorkerPool final : private polling::Scheduler {
 
   // Number of actors that wait for a worker.
   std::size_t queued() const;
+  // Number of turns that have begun so far.
+  std::uint64_t begun() const;
 
   // Differs from that of every other pool of the process, past ones included.
   std::uint64_t id() const { return id_; }

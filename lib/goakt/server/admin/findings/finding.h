@@ -117,7 +117,7 @@ constexpr std::string_view severity_word(Severity severity) {
   X(replication, "replication", warning,                                                           \
     "give the key one type on all nodes, or use fewer keys and smaller values; for a snapshot, "   \
     "check data.dir")                                                                              \
-  X(congested, "congested", warning, "speed up that actor, or limit the rate of its senders")      \
+  X(congested, "congested", warning, "speed up the handlers, add members, or slow the senders")    \
   X(saturated, "saturated", warning,                                                               \
     "see docs/operate/placement.md for that reason; goaktctl top --sort work shows the busiest")   \
   X(limit, "limit", warning, "look up that limit in docs/reference/limits.md")                     \

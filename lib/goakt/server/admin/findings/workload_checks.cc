@@ -256,6 +256,22 @@ void inspect_congestion(Inspection& in) {
            "tells from other nodes wait for more than 5 seconds for the full mailbox of " + actor);
 }
 
+void inspect_refused_calls(Inspection& in) {
+  const RefusedCalls refused = refused_calls(in.node.system());
+  const std::string name = in.node.name();
+  // Then the mailboxes are long only because their actors get too few turns.
+  if (refused.lack_threads || refused.actors.size() > kNamedActors) {
+    in.add(FindingKind::congested, name,
+           name + " refuses calls, because more arrive than it can answer in time")
+        .links_to("member", name);
+    return;
+  }
+  for (const std::string& actor : refused.actors)
+    in.add(FindingKind::congested, actor,
+           name + " refuses calls to " + actor + ", because more arrive than it can answer in time")
+        .links_to("member", name);
+}
+
 void inspect_replication(Inspection& in) {
   if (const std::string problem = crdt::replication_status(in.node.system()).problem;
       !problem.empty())
@@ -295,7 +311,8 @@ void inspect_workload(Inspection& in) {
   for (const auto check :
        {inspect_token_keys, inspect_database, inspect_projections, inspect_stored_types,
         inspect_activities, inspect_indexes, inspect_flows, inspect_capacity, inspect_quarantine,
-        inspect_congestion, inspect_replication, inspect_singletons, inspect_declared_actors})
+        inspect_congestion, inspect_refused_calls, inspect_replication, inspect_singletons,
+        inspect_declared_actors})
     check(in);
 }
 
