@@ -1,25 +1,32 @@
 #!/usr/bin/python3
-"""Measures how soon a cluster with default settings divides its work, without an operator.
+"""Measures how soon and how fairly a cluster with default settings divides its work, without an operator.
 
-Each node has one worker, and the handler of the durable grains sleeps for 4 ms, so that the processors are not the limit.
+Each node has one worker, and the handler of the durable grains sleeps, usually for 4 ms, so that the processors are not the limit.
 
 idle-peers    Twelve grains have one caller each. Their first calls came through n1, and the other two nodes are idle.
 equal-counts  The same, but idle grains make the counts equal, 100 on each node.
 fourth-node   A node joins three that have eight busy grains each.
 zipf          Twelve callers choose among 10,000 grains by Zipf's law. All calls come through n1.
+neighbours    Calls of 1 ms go to six grains beside one that has eight callers and takes 10 ms.
+busy-moves    Twelve grains on n1 have five callers each and take 10 ms, while the balancer moves them.
+overload      Calls of 20 ms to 30 grains (--grains) arrive at ten times the capacity.
+shifting      Every 20 seconds, twelve new grains on the next node become the only busy ones.
 pekko         The first case in Pekko's Cluster Sharding. Needs the peers that `bench/side_by_side.sh --build-only` builds.
 
-Needs PostgreSQL and the targets goaktd, goaktctl and grain_plugin. Each case takes up to two minutes. Exits with 1 if a goal is
+Needs PostgreSQL and the targets goaktd, goaktctl and grain_plugin. Each case takes up to four minutes. Exits with 1 if a goal is
 missed, or if a keyed call is lost or applied twice.
 """
 import argparse
 import collections
+import concurrent.futures
 import contextlib
 import heapq
 import itertools
 import os
 import pathlib
 import random
+import resource
+import statistics
 import sys
 import time
 
@@ -30,6 +37,8 @@ import publish
 import series
 from support import build, busy
 from support.admin import request
+from support.api import Api
+from support.findings import findings
 from support.ports import free_ports
 from support.postgres import Postgres
 
@@ -176,6 +185,74 @@ def zipf(stack):
         f"{rate(run.callers):.0f} calls/s; {len(run.callers.latest):,} grains were called")
 
 
+def neighbours(stack: contextlib.ExitStack, options: argparse.Namespace) -> tuple[Run, bool, str]:
+    run, hot, quiet = Run(stack), grains("hot", 1), grains("quiet", 6)
+    run.callers.call_once(run.ports[0], hot + quiet, {})
+    run.callers.keep_busy(run.ports[:1], hot * 8, {"ms": 10})
+    times, end = [], time.monotonic() + (8 if options.quick else 60)
+    with contextlib.closing(Api(run.ports[0]).connect()) as connection:
+        while time.monotonic() < end:
+            time.sleep(random.uniform(0, 0.05))
+            begin = time.monotonic()
+            run.callers.call(connection, random.choice(quiet), {"ms": 1})
+            times.append(1000 * (time.monotonic() - begin))
+    median = statistics.median(times)
+    return run, median <= 25, f"the median of {len(times)} calls is {median:.0f} ms, and the longest took {max(times):.0f} ms"
+
+
+def busy_moves(stack: contextlib.ExitStack, options: argparse.Namespace) -> tuple[Run, bool, str]:
+    run, paths = Run(stack), grains("busy", 12)
+    run.await_quiet()
+    run.callers.call_once(run.ports[0], paths, {})
+    run.callers.keep_busy(run.ports, paths * 5, {"ms": 10})
+    time.sleep(30 if options.quick else 60)
+    run.callers.stop()
+    division = run.callers.division(run.cluster, paths)
+    return run, max(division) <= 5 and not run.callers.failures, (
+        f"{len(run.callers.failures)} failed attempts in {len(run.callers.calls):,} calls; busy grains {division}")
+
+
+def overload(stack: contextlib.ExitStack, options: argparse.Namespace) -> tuple[Run, bool, str]:
+    """The short form does not count the calls of the first timeout, in which a backlog can still be a burst."""
+    run, paths, capacity = Run(stack), grains("busy", options.grains), 3 * 1000 // 20
+    begin, end = (5, 20) if options.quick else (0, 60)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    run.activate_evenly(paths[:300])
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        load = pool.submit(busy.offer, run.ports, lambda: random.choice(paths), {"ms": 20}, 10 * capacity, lambda seconds, _: seconds >= end)
+        time.sleep(end - 5)
+        found = sorted({finding["check"] for finding in findings(run.cluster.started[0])})
+        outcomes = load.result()
+    answered = sum(one.status == 200 and begin <= one.sent + one.seconds < end for one in outcomes) / (end - begin)
+    statuses = collections.Counter(one.status for one in outcomes if one.sent >= begin)
+    refusal = 1000 * statistics.median([one.seconds for one in outcomes if one.status == 429] or [0])
+    return run, answered >= 0.9 * capacity and statuses[429] >= 0.8 * statuses.total() and "congested" in found, (
+        f"{answered / capacity:.0%} of the capacity is answered in time; statuses {dict(sorted(statuses.items()))}; "
+        f"a refusal takes {refusal:.0f} ms; findings {found}")
+
+
+def shifting(stack: contextlib.ExitStack, options: argparse.Namespace) -> tuple[Run, bool, str]:
+    run, phases = Run(stack), [grains(f"phase-{number}", 12) for number in range(3 if options.quick else 9)]
+    run.await_quiet()
+    for number, paths in enumerate(phases):
+        run.callers.call_once(run.ports[number % 3], paths, {})
+    rates = []
+    for paths in phases:
+        run.callers.keep_busy(run.ports, paths, {"ms": 10})
+        time.sleep(WINDOW)
+        rates.append(rate(run.callers))
+        time.sleep(20 - WINDOW)
+        run.callers.stop()
+    # No grain has moved in the first seconds of the first phase.
+    average = rate(run.callers, 20 * len(phases))
+    nodes = collections.defaultdict(list)
+    for _, path, reply in run.callers.calls:
+        nodes[path].append(reply["node"])
+    most = max(len(list(itertools.groupby(of_grain))) - 1 for of_grain in nodes.values())
+    return run, average >= 2 * rates[0] and most <= 2, (
+        f"{average:.0f} calls/s, which is {average / rates[0]:.1f} times the rate of one node; the most moves of one grain: {most}")
+
+
 def pekko(stack, peers):
     folder, ports = series.folder_on_disk(stack), free_ports(3)
     os.environ["JAVA_TOOL_OPTIONS"] = f"-Dpeer.work-millis={WORK_MS}"
@@ -189,6 +266,8 @@ def pekko(stack, peers):
 
 CASES = {"idle-peers": lambda stack: hot_node(stack, ()), "equal-counts": lambda stack: hot_node(stack, (88, 100, 100)),
          "fourth-node": fourth_node, "zipf": zipf}
+# These have a short form, and no plot.
+FAIRNESS = {"neighbours": neighbours, "busy-moves": busy_moves, "overload": overload, "shifting": shifting}
 TITLES = {"idle-peers": "Twelve busy grains begin on n1", "equal-counts": "The same, with 100 grains on each node",
           "fourth-node": "n4 joins a saturated cluster", "zipf": "10,000 grains, called through n1 by Zipf's law"}
 
@@ -232,19 +311,23 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
     add("build", nargs="?", type=pathlib.Path, default="build/release", help="the build folder (default: build/release)")
-    add("--only", choices=[*CASES, "pekko"], action="append", help="only this case; can be repeated")
+    add("--only", choices=[*CASES, *FAIRNESS, "pekko"], action="append", help="only this case; can be repeated")
+    add("--quick", action="store_true", help=f"short forms of {', '.join(FAIRNESS)}, for which a dev build is enough")
+    add("--grains", type=int, default=30, help="the number of grains in the case overload (default: 30)")
     add("--peers", metavar="DIR", type=pathlib.Path, default=os.environ.get("GOAKT_PEERS", "build/release/bench/peers"),
         help="the built peers (default: $GOAKT_PEERS, or build/release/bench/peers)")
     add("--plot", metavar="FILE", type=pathlib.Path, nargs="?", const=PLOT, help="draws the loads (default: docs/images/work-balance.svg)")
     options = parser.parse_args()
     build.folder = options.build.resolve()
     loads, has_missed = {}, False
-    for case in options.only or [*CASES, "pekko"]:
+    for case in options.only or (FAIRNESS if options.quick else [*CASES, *FAIRNESS, "pekko"]):
         with contextlib.ExitStack() as stack:
             if case != "pekko":
-                run, is_met, figures = CASES[case](stack)
+                run, is_met, figures = CASES[case](stack) if case in CASES else FAIRNESS[case](stack, options)
                 figures += f"; {run.moves()} moves{'' if is_met else '; GOAL MISSED'}"
-                loads[case], has_missed = run.loads, has_missed or not is_met
+                has_missed = has_missed or not is_met
+                if case in CASES:
+                    loads[case] = run.loads
             elif options.only or (options.peers / "pekko").exists():
                 figures = pekko(stack, options.peers.resolve())
             else:
