@@ -70,6 +70,10 @@ std::string escape_controls(std::string json) {
   return escaped.append(json, done);
 }
 
+constexpr auto is_written_as_it_is = [](char c) {
+  return c >= ' ' && c <= '~' && c != '"' && c != '\\';
+};
+
 // Builds a Json value from the events of nlohmann's SAX parser. The builder keeps pointers to the
 // arrays and objects that are still being parsed. These pointers stay valid because a container
 // does not grow while one of its elements is being parsed.
@@ -255,8 +259,49 @@ struct Json::ToLibrary {
 };
 
 std::string Json::dump(int indent) const {
-  return escape_controls(
-      std::visit(ToLibrary(), value_).dump(indent, ' ', false, Library::error_handler_t::replace));
+  const auto by_library = [indent](const Json& json) {
+    return escape_controls(std::visit(ToLibrary(), json.value_)
+                               .dump(indent, ' ', false, Library::error_handler_t::replace));
+  };
+  if (indent >= 0) return by_library(*this);
+  // Copying a document into the library's type costs more than printing it. So the library prints
+  // only the values that have more than one possible form.
+  std::string out;
+  const auto write_text = [&](const std::string& text) {
+    if (std::ranges::all_of(text, is_written_as_it_is))
+      out.append(1, '"').append(text).push_back('"');
+    else
+      out += by_library(text);
+  };
+  const auto write = [&](const auto& self, const Json& json) -> void {
+    if (const auto* text = std::get_if<std::string>(&json.value_)) {
+      write_text(*text);
+    } else if (const auto* object = std::get_if<Object>(&json.value_)) {
+      out += '{';
+      for (const Member& member : *object) {
+        if (&member != object->data()) out += ',';
+        write_text(member.key);
+        out += ':';
+        self(self, member.value);
+      }
+      out += '}';
+    } else if (const auto* array = std::get_if<Array>(&json.value_)) {
+      out += '[';
+      for (const Json& item : *array) {
+        if (&item != array->data()) out += ',';
+        self(self, item);
+      }
+      out += ']';
+    } else if (const auto whole = json.integer()) {
+      out += std::to_string(*whole);
+    } else if (json.is_bool()) {
+      out += json.is_true() ? "true" : "false";
+    } else {
+      out += by_library(json);
+    }
+  };
+  write(write, *this);
+  return out;
 }
 
 bool Json::is_null() const {
