@@ -95,12 +95,16 @@ Command actor_list_command() {
         if (o->declared) return print_declared_actors(session, o->prefix, o->kind);
         Query grains("/v1/grains");
         grains.add("prefix", plain_grain_id(o->prefix)).add("kind", o->kind);
+        const bool prints_names =
+            session.out().format() == Format::name && !o->paging.watch && o->sort.empty();
+        if (prints_names) grains.add("fields", "kind,id");
         if (o->grains) return print_cluster_pages(session, schema_of("grain"), grains, o->paging);
         if (o->singletons) o->filter += o->filter.empty() ? "singleton=true" : ",singleton=true";
         Query query("/v1/actors");
         query.add("prefix", plain_name(o->prefix)).add("kind", o->kind).add("state", o->state);
         query.add("parent", plain_name(o->parent)).add("role", o->role).add("filter", o->filter);
         query.add("sort", o->sort).add_switch("system", o->system);
+        if (prints_names) query.add("fields", "name,parent,path,datacenter");
         o->paging.order = o->sort == "kind" ? "actorKind" : o->sort;
         // The endpoint finds the node of a parent, which has all of its children.
         // The token of a page belongs to one node, too.

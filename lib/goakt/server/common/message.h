@@ -111,6 +111,7 @@ struct Response {
   std::shared_ptr<void> place = {};  // of that stream among those of the port
   // The request only continues what an audited one has begun, so it gets no entry of its own.
   bool is_continuation = false;
+  bool has_selected_fields = false;  // the parameter `fields` has been applied
 
   bool is_stream() const { return subscribe != nullptr; }
 

@@ -2,6 +2,7 @@
 
 #include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/text.h"
+#include "goakt/server/common/fields.h"
 
 #include <algorithm>
 #include <array>
@@ -101,6 +102,24 @@ Response json_response(const Json& json, int status) {
   Response response;
   response.status = status;
   response.body = json.dump() + "\n";
+  return response;
+}
+
+Response selected_response(Json json, const Request& request) {
+  if (const auto fields = request.query_value("fields"); !fields.empty())
+    select_fields(json, fields);
+  Response response = json_response(json);
+  response.has_selected_fields = true;
+  return response;
+}
+
+Response with_selected_fields(Response response, const Request& request) {
+  if (request.method != "GET" || request.query_value("fields").empty() ||
+      response.has_selected_fields || response.status != 200 ||
+      response.content_type != kJsonType || response.is_stream())
+    return response;
+  if (auto json = Json::parse(response.body))
+    response.body = selected_response(*std::move(json), request).body;
   return response;
 }
 

@@ -49,6 +49,11 @@ Json list_json(Json items, std::string next = {});
 
 // A response with a JSON body.
 Response json_response(const Json& json, int status = 200);
+// The same with only the members in the parameter `fields` of the request. For a large document,
+// this spares with_selected_fields() the parsing.
+Response selected_response(Json json, const Request& request);
+// Applies the parameter `fields` to the response to a GET, unless that has been done.
+Response with_selected_fields(Response response, const Request& request);
 // A response with status 204.
 Response no_content();
 

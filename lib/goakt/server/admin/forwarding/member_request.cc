@@ -54,6 +54,8 @@ MemberResponse wait_for(Pending pending, const cluster::Member& member, const Re
 // The request as its node should get it. That may know itself by other names than this node uses.
 Request without_target(Request request) {
   if (request.method == "HEAD") request.method = "GET";
+  // Unless the client gets the documents as they are, this node needs all their members.
+  if (!request.has_query("nodes")) request.query.erase("fields");
   if (request.query.erase("nodes") != 0 || request.query_value("node").empty())
     request.query.erase("node");
   else
@@ -92,20 +94,23 @@ tl::expected<Members, ProblemDetails> listed_members(std::string_view list,
 }
 
 // {"node": "n2", "document": {...}}, or "problem" instead of "document".
-Json member_response_json(const std::string& name, const Response& response) {
+std::string member_response_text(const std::string& name, const Response& response) {
+  // A document may be a page of a long list, so it is not parsed only to be printed again. It may
+  // also be the report of a failing health check.
+  if (const auto document = trimmed(response.body);
+      response.content_type == kJsonType && document.starts_with('{') && document.ends_with('}'))
+    return "{\"node\":" + Json(name).dump() + ",\"document\":" + std::string(document) + "}";
   Json json;
   json.set("node", name);
   if (response.is_stream()) {
     json.set("problem",
              ProblemDetails(Problem::peer_unsupported, "streams have one node only").to_json());
-  } else if (response.content_type == kJsonType) {  // also the report of a failing health check
-    json.set_raw("document", response.body);
   } else if (response.status >= 300) {
     json.set_raw("problem", response.body);
   } else {
     json.set("document", response.body);
   }
-  return json;
+  return json.dump();
 }
 
 }  // namespace
@@ -225,7 +230,8 @@ MemberResponses::MemberResponses(Request request, std::vector<cluster::Member> m
                        : send_to(member, copy, timeout_of(request_, member, read_timeout), node));
   // This node handles its own part while the requests to the other members are in flight. Waiting
   // for an unresponsive member first could use up the timeout.
-  if (std::ranges::any_of(members_, &cluster::Member::is_self)) own_ = here.dispatch(request_);
+  if (std::ranges::any_of(members_, &cluster::Member::is_self))
+    own_ = with_selected_fields(here.dispatch(request_), request_);
 }
 
 Response MemberResponses::next() {
@@ -240,17 +246,21 @@ HandlerResult ask_listed_members(const Request& request, const Router& here,
   const auto members = listed_members(request.query_value("nodes"), node);
   if (!members) return problem(members.error());
   MemberResponses responses(request, *members, here, node);
-  Json items = Json::array();
+  std::string items;
   for (const cluster::Member& member : *members) {
     Response response = responses.next();
     if (request.route->from_records && member.is_peer() && !member.abilities.serves_admin) {
       Request about_member = request;
       about_member.target_node = member.address().text();
-      response = run_route(about_member, request.route->from_records);
+      response =
+          with_selected_fields(run_route(about_member, request.route->from_records), request);
     }
-    items.push_back(member_response_json(member.name, response));
+    items.append(items.empty() ? "" : ",").append(member_response_text(member.name, response));
   }
-  return json_response(list_json(std::move(items)));
+  Response all;
+  all.body = "{\"items\":[" + items + "]}\n";
+  all.has_selected_fields = true;
+  return all;
 }
 
 }  // namespace goakt::admin

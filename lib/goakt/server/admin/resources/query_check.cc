@@ -88,8 +88,7 @@ std::optional<ProblemDetails> check_selected_fields(const Request& request) {
         "fields must have at most " + std::to_string(kMaxSelectedFields) + " paths");
   const auto described = response_fields().find(request.route->path);
   if (request.route->method != "GET" || described == response_fields().end()) return std::nullopt;
-  const FieldNames known(request.has_query("nodes") ? "node document document.* problem problem.*"
-                                                    : described->second);
+  const FieldNames known(described->second);
   for (const std::string& path : split_list(selected))
     if (!known.contains(path))
       return ProblemDetails(Problem::invalid_argument,

@@ -148,7 +148,7 @@ HandlerResult list_actors(const Request& request, const operations::LocalNode& n
                                               ? std::string()
                                               : cursor->to_text(list_scope("actors", node), now));
   json.set("approxTotal", node.system().num_actors());
-  return json_response(json);
+  return selected_response(std::move(json), request);
 }
 
 HandlerResult get_actor(const Request& request, const operations::LocalNode& node, Rates& rates) {
