@@ -133,6 +133,15 @@ Status passivate_blocking(const Pid& pid, std::chrono::nanoseconds timeout) {
   return internal::await_completion(*cell->system, *completion, timeout);
 }
 
+void await_stop(const Pid& pid, Duration timeout) {
+  const auto completion = std::make_shared<Completion<>>();
+  internal::post(pid, [waiter = internal::Waiter(completion)](Cell& cell) mutable {
+    internal::extension_of(cell).completions.push_back(waiter.release());
+  });
+  static_cast<void>(
+      internal::await_completion(internal::System::of(*pid.system()), *completion, timeout));
+}
+
 RingPage<DeadLetter> dead_letters_after(ActorSystem& system, std::uint64_t id, std::size_t most) {
   return internal::System::of(system).dead_letters.after(id, most);
 }

@@ -75,6 +75,10 @@ Message copy_or_nothing(const Envelope& envelope);
 [[nodiscard]] GOAKT_INTERNAL_API Status
 passivate_blocking(const Pid& pid, std::chrono::nanoseconds timeout = std::chrono::minutes(1));
 
+// Waits until a local actor has stopped, without asking it to. It also returns after the timeout or
+// at the end of a start, and may return a moment before the name is free, so check afterwards.
+GOAKT_INTERNAL_API void await_stop(const Pid& pid, Duration timeout);
+
 // Returns up to `most` of the dead letters that followed the first `id`, as far as they are kept.
 GOAKT_INTERNAL_API RingPage<DeadLetter> dead_letters_after(ActorSystem& system, std::uint64_t id,
                                                            std::size_t most);

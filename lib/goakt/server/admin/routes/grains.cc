@@ -1,6 +1,7 @@
 #include "goakt/server/admin/routes/grains.h"
 
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/inspection/inspect.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/async/completion.h"
 #include "goakt/base/async/poll_loop.h"
@@ -66,7 +67,8 @@ HandlerResult list_grains(const Request& request, const operations::LocalNode& n
   } while (cursor->position != 0 && items.items().size() < most && examined < kMaxExaminedGrains);
   Json json = list_json(std::move(items),
                         cursor->position == 0 ? std::string() : cursor->to_text(scope, now));
-  return json_response(json.set("approxTotal", grains.count()));
+  json.set("approxTotal", grains.count());
+  return selected_response(std::move(json), request);
 }
 
 tl::expected<Pid, ProblemDetails> find_active_grain(const GrainId& id, const Request& request,
@@ -144,9 +146,9 @@ Prepared deactivate_grain(const Request& request, const operations::LocalNode& n
   const auto run = [id, actor = *actor, &request, &node]() -> HandlerResult {
     const GrainAccess grains(node.system());
     grains.deactivate(id, node.ask_timeout());
-    // The control queue closes before the grain is unregistered, so no task in it could report
-    // that.
-    PollLoop poll(std::chrono::milliseconds(2), time_for_peer(request, kGrainChangeTimeout));
+    const Duration timeout = time_for_peer(request, kGrainChangeTimeout);
+    PollLoop poll(Backoff{std::chrono::microseconds(50), std::chrono::milliseconds(2)}, timeout);
+    await_stop(actor, timeout);
     while (grains.find(id) == actor) {
       if (!poll.pause())
         return problem(Problem::node_timeout,
