@@ -16,7 +16,7 @@ info:
 
     Every member of a cluster responds for all of them. `node=ID` forwards a request to another member. `nodes=all`, or
     `nodes=ID,ID`, sends a GET to several members at the same time and returns their documents together (schema
-    `NodeResponses`); a member that has not responded after 5 seconds has a problem instead of a document. The header
+    `NodeResponses`), with `fields` applied to each; a member that has not responded after 5 seconds has a problem instead of a document. The header
     `Request-Timeout`, in milliseconds, shortens this time, so that the client gets the response. Without TLS
     between the nodes or `remoting.insecure`, forwarded requests have the role viewer, except in a `--dev` cluster.
 
@@ -149,6 +149,20 @@ paths:
   /v1/actors/{name}/ask:
     parameters: [{$ref: "#/components/parameters/name"}]
     post: {tags: [message], operationId: ask, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Sends a message and waits for the reply (ask), requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AskBody"}}}}, responses: {"200": {description: "the reply, or the elements of a streamed reply", content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Reply"}}, application/x-ndjson: {schema: {$ref: "#/components/schemas/ReplyElement"}}, text/event-stream: {}}}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/batch:
+    post:
+      tags: [meta]
+      operationId: batch
+      x-role: operator
+      summary: Makes up to 1000 changes in order, each as if the caller had sent it alone
+      description: |
+        Each request needs the role of its own route. The rate limit counts the batch once. A batch ends early after a quarter of a
+        second, and after a request with the status 401, 403, 429, 502, 503 or 504. Requests without a result have not been
+        tried; send them again. Messages and traces are refused. `dc` applies to the whole batch, and `node` belongs in each path.
+        With `dryRun`, the member `detail` of the plan has the results.
+      parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/BatchRequest"}}}}
+      responses: {"200": {description: "the results of the first requests, at least one", content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/BatchResultList"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/messages:
     post:
       tags: [message]
@@ -541,7 +555,7 @@ paths:
       summary: "Includes a datacenter in placement again; supports If-Match"
       parameters: [{$ref: "#/components/parameters/dryRun"}]
       responses: {"200": {description: "the datacenter, or the plan of a dry run", content: {application/json: {schema: {$ref: "#/components/schemas/Datacenter"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}
-  /v1/topics: {get: {tags: [topic], operationId: listTopics, x-role: viewer, summary: The topics that actors of this node have subscribed to, responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/TopicList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/topics: {get: {tags: [topic], operationId: listTopics, x-role: viewer, summary: "The topics that actors of this node have subscribed to, by name", parameters: [{name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000}, description: "without it, the response has all topics"}, {$ref: "#/components/parameters/page"}], responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/TopicList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/topics/{topic}: {parameters: [{$ref: "#/components/parameters/topic"}], get: {tags: [topic], operationId: getTopic, x-role: viewer, summary: One topic; asks all members of the cluster, responses: {"200": {description: topic, content: {application/json: {schema: {$ref: "#/components/schemas/Topic"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/topics/{topic}/messages: {parameters: [{$ref: "#/components/parameters/topic"}], post: {tags: [topic], operationId: publish, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Publishes a message to the subscribers on all members, requestBody: {required: true, content: {application/json: {schema: {allOf: [{$ref: "#/components/schemas/MessageBody"}, {type: object, properties: {id: {type: string, description: "of several messages with the same id, only the first within two minutes is delivered"}}}]}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {description: published, content: {application/json: {schema: {$ref: "#/components/schemas/Accepted"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/topics/{topic}/stream: {parameters: [{$ref: "#/components/parameters/topic"}], get: {tags: [topic], operationId: tailTopic, x-role: operator, summary: A stream of the messages that are published to the topic, parameters: [{$ref: "#/components/parameters/maxAge"}], responses: {"200": {description: messages, content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/Publication"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
@@ -871,6 +885,7 @@ components:
         storeLease: {$ref: "#/components/schemas/StoreLease"}
         healthScore: {type: integer, minimum: 0, description: local health score of the gossip protocol; 0 is healthy}
         newsQueued: {type: integer, minimum: 0}
+        unchangedMs: {type: integer, minimum: 0, description: "the time since this member has seen the state of a member, or the owner of a partition, change"}
         partitions: {type: object, description: "those of the distributed map, if there is one", required: [total, owned, moving], properties: {total: {type: integer, minimum: 0}, owned: {type: integer, minimum: 0, description: by this member}, moving: {type: integer, minimum: 0, description: with entries that are being moved to another owner}}}
     StoreLease:
       type: object
@@ -1283,6 +1298,10 @@ components:
     Accepted: {type: object, required: [accepted], properties: {accepted: {type: integer}, committed: {const: true, description: the handler has ended and its changes are committed}}}
     ReplyElement: {anyOf: [{type: object, required: [type], properties: {type: {type: string}, message: {}, raw: {type: string, contentEncoding: base64}}}, {$ref: "#/components/schemas/StreamEnd"}]}
     Reply: {type: object, required: [type, nanos], properties: {type: {type: string}, message: {description: "{\"@type\", \"@raw\"} if the reply has no JSON form"}, raw: {type: string, contentEncoding: base64}, nanos: {type: integer, minimum: 0}}}
+    BatchRequest: {type: object, required: [requests], properties: {requests: {type: array, minItems: 1, maxItems: 1000, items: {$ref: "#/components/schemas/BatchedRequest"}}}}
+    BatchedRequest: {type: object, required: [method, path], properties: {method: {enum: [POST, PUT, PATCH, DELETE]}, path: {type: string, description: "percent-encoded, with the query: /v1/actors/order-7?ifExists=true"}, body: {}}}
+    BatchResult: {type: object, required: [status], properties: {status: {type: integer}, contentType: {type: string}, body: {description: "the document, plan or problem, if the response has one"}}}
+    BatchResultList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/BatchResult"}}}}
     MessageLine: {type: object, required: [to], properties: {to: {type: string, description: "the name of an actor, or grain/KIND/NAME"}, type: {type: string}, message: {}, raw: {type: string}, text: {type: string}, meta: {$ref: "#/components/schemas/MessageMeta"}, descriptors: {$ref: "#/components/schemas/MessageDescriptors"}, ask: {type: integer, minimum: 1, maximum: 300000, description: the timeout of an ask in milliseconds; absent for a tell}}}
     LineAnswer:
       type: object
@@ -1412,7 +1431,7 @@ components:
         time: {$ref: "#/components/schemas/Time"}
         messageType: {type: string}
         message: {}
-    TopicList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Topic"}}}}
+    TopicList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Topic"}}, next: {type: string}}}
     ScheduleList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Schedule"}}}}
     Event:
       type: object

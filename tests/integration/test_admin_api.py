@@ -160,6 +160,9 @@ def drive(api):
     api.call("POST", "/v1/actors/e/ask", actor + "/ask", {"type": "none", "message": {}}, 400)
     lines = json.dumps({"to": "e", **message, "ask": 1000}) + "\n" + json.dumps({"to": "none", **message}) + "\n"
     api.call("POST", "/v1/messages", body=lines, expect=200, headers={"Content-Type": "application/x-ndjson"})
+    batch = {"requests": [{"method": "POST", "path": "/v1/actors/e/restart", "body": {}}, {"method": "DELETE", "path": "/v1/actors/none"}]}
+    for path in ("/v1/batch", "/v1/batch?dryRun=true"):
+        api.call("POST", path, body=batch, expect=200)
     api.call("POST", "/v1/actors/e/suspend", f"{actor}/suspend", {}, 200)
     api.call("POST", "/v1/actors/e/messages", actor + "/messages", message, 202)
     api.call("GET", "/v1/actors/e/mailbox?bodies=true", f"{actor}/mailbox", expect=200)

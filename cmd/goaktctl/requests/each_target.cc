@@ -4,7 +4,11 @@
 #include "output/text.h"
 #include "requests/query.h"
 
+#include <algorithm>
+#include <deque>
+#include <iterator>
 #include <optional>
+#include <span>
 #include <utility>
 
 namespace goaktctl {
@@ -97,10 +101,21 @@ int change_each(Session& session, const std::vector<std::string>& targets,
   const bool plans = session.settings().on("dry-run");
   TargetResults results(session, command, plans ? schema_of("plan") : command.schema,
                         is_list || targets.size() > 1);
+  std::vector<goakt::admin::Call> calls;
   for (const std::string& target : targets) {
-    goakt::admin::Call call = command.request(target);
+    goakt::admin::Call& call = calls.emplace_back(command.request(target));
     call.target = session.with_node(call.target);
-    auto answer = session.client().call(std::move(call));
+  }
+  std::deque<goakt::admin::CallResult> answers;
+  for (std::size_t i = 0; i < targets.size(); ++i) {
+    const std::string& target = targets[i];
+    if (answers.empty()) {
+      session.out().flush();
+      std::ranges::move(session.client().call_some(std::span(calls).subspan(i)),
+                        std::back_inserter(answers));
+    }
+    goakt::admin::CallResult answer = std::move(answers.front());
+    answers.pop_front();
     if (plans && answer) {
       int exit = Exit::ok;
       auto plan = session.plan_of(*answer, exit);
@@ -121,7 +136,8 @@ int change_each(Session& session, const std::vector<std::string>& targets,
       continue;
     }
     results.add_failure(target, response.error());
-    if (command.on_node) continue;
+    // The results of requests that have been executed are never dropped.
+    if (command.on_node || !answers.empty()) continue;
     if (response.error().exit == Exit::not_applied || response.error().exit == Exit::denied) break;
   }
   return results.finish(targets.size());

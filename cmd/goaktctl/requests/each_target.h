@@ -8,8 +8,8 @@
 
 namespace goaktctl {
 
-// Describes a goaktctl command that changes several objects, such as actors, and sends one request
-// for each object.
+// Describes a goaktctl command that changes several objects, such as actors, with one request for
+// each object.
 struct EachTarget {
   const char* objects;   // what the targets are, in messages: "actors"
   const Schema& schema;  // of the printed objects
@@ -28,8 +28,8 @@ struct EachTarget {
   std::function<Json(const std::string& target)> on_node = {};
 };
 
-// Sends the requests one after the other and prints the results. Stops if the node cannot be
-// reached or rejects the credentials, because all other requests would fail, too.
+// Sends the requests in batches, which keep their order, and prints the results. Stops if the node
+// cannot be reached or rejects the credentials, because all other requests would fail, too.
 //
 // JSON is one document: the object of a single target; for several, or if `is_list`, a list in
 // which each failed target has the member "problem". Returns 10 if some requests succeeded and

@@ -9,6 +9,7 @@
 #include "session.h"
 
 #include <algorithm>
+#include <map>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -27,20 +28,37 @@ bool may_be_either(std::string_view name) {
          plain_name(name) == name && plain_id("grain", name) == name && !is_actor_address(name);
 }
 
+// Sends each GET once, however many of the names of a command need it.
+class NameLookups {
+ public:
+  explicit NameLookups(Session& session) : session_(session) {}
+
+  const tl::expected<Json, goakt::admin::CallFailure>& get(const std::string& target) {
+    auto known = responses_.find(target);
+    if (known == responses_.end())
+      known = responses_.emplace(target, Session::parse(session_.client().get(target))).first;
+    return known->second;
+  }
+
+ private:
+  Session& session_;
+  std::map<std::string, tl::expected<Json, goakt::admin::CallFailure>> responses_;
+};
+
 // Asks the other members only about a kind that the node of the endpoint does not have.
-tl::expected<bool, goakt::admin::CallFailure> is_kind_of_grains(Session& session,
+tl::expected<bool, goakt::admin::CallFailure> is_kind_of_grains(NameLookups& lookups,
                                                                 std::string_view kind) {
-  auto own = Session::parse(session.client().get("/v1/kinds"));
-  if (!own) return tl::unexpected(std::move(own).error());
+  const auto& own = lookups.get("/v1/kinds");
+  if (!own) return tl::unexpected(own.error());
   for (const Json& each : own->items("items"))
     if (goakt::equal_ignoring_case(each.text("name"), kind)) return each.text("type") == "grain";
-  auto other = Session::parse(session.client().get(item_target("/v1/kinds", kind)));
+  const auto& other = lookups.get(item_target("/v1/kinds", kind));
   if (other) return other->text("type") == "grain";
   if (other.error().exit == Exit::not_found) return false;
-  return tl::unexpected(std::move(other).error());
+  return tl::unexpected(other.error());
 }
 
-std::optional<int> resolve_receiver(Session& session, std::string& name) {
+std::optional<int> resolve_receiver(Session& session, NameLookups& lookups, std::string& name) {
   if (const auto grain = goakt::GrainId::from_text(plain_name(name)); grain && grain->validate()) {
     name = grain->text();
     return std::nullopt;
@@ -51,11 +69,15 @@ std::optional<int> resolve_receiver(Session& session, std::string& name) {
     name.insert(0, goakt::GrainId::kTextPrefix);
     return std::nullopt;
   }
-  const auto is_grain = is_kind_of_grains(session, name.substr(0, name.find('/')));
+  const std::string head = name.substr(0, name.find('/'));
+  const auto is_grain = is_kind_of_grains(lookups, head);
   if (!is_grain) return session.report(is_grain.error());
   if (!*is_grain) return std::nullopt;
   const std::string grain = goakt::name_word("grain", name);
-  auto child = session.client().get(session.with_node(exact_actor_target(name)));
+  // Without an actor that is called like the kind, none of its grains can be taken for a child.
+  auto child = lookups.get(session.with_node(exact_actor_target(head)));
+  if (child || child.error().exit == Exit::conflict)
+    child = lookups.get(session.with_node(exact_actor_target(name)));
   if (!child && child.error().exit != Exit::not_found) {
     child.error().hint = "for the grain, write " + grain + ", which needs no lookup";
     return session.report(child.error());
@@ -81,7 +103,7 @@ int refuse_datacenter(Session& session, const goakt::GrainId& grain) {
 
 // The name of a grain may contain '@', so KIND/bob@nyc is valid, but is probably not what was
 // meant. An email address causes no request, because the name of a datacenter has no dot.
-void warn_of_datacenter_in_name(const Command& command, Session& session,
+void warn_of_datacenter_in_name(const Command& command, Session& session, NameLookups& lookups,
                                 const goakt::GrainId& grain) {
   const std::string name = grain.name();
   const auto at = name.rfind('@');
@@ -89,7 +111,7 @@ void warn_of_datacenter_in_name(const Command& command, Session& session,
   const std::string place = name.substr(at + 1);
   const goakt::GrainId meant = goakt::GrainId(grain.kind(), name.substr(0, at));
   if (!meant.in_datacenter(place).validate()) return;
-  const auto known = Session::parse(session.client().get("/v1/dcs"));
+  const auto& known = lookups.get("/v1/dcs");
   const auto is_place = [&](const Json& datacenter) { return datacenter.text("name") == place; };
   if (!known || std::ranges::none_of(known->items("items"), is_place)) return;
   session.info("warning: " + in_quotes(name) + " is the whole name of this grain; for " +
@@ -122,17 +144,18 @@ void read_name_words(const Command& command) {
 }
 
 std::optional<int> resolve_receivers(const Command& command, Session& session) {
+  NameLookups lookups(session);
   for (const Flag& flag : command.flags) {
     const bool takes_actors = flag.completes == kReceiverSource;
     if (!takes_actors && flag.completes != "@grain" && flag.completes != "@state") continue;
     for (std::string& name : flag.texts()) {
-      if (const auto exit = takes_actors ? resolve_receiver(session, name) : std::nullopt)
+      if (const auto exit = takes_actors ? resolve_receiver(session, lookups, name) : std::nullopt)
         return exit;
       const goakt::GrainId grain(plain_grain_id(name));
       if ((takes_actors && !is_grain_text(name)) || !grain.validate()) continue;
       if (grain.has_datacenter() && !takes_other_datacenters(command))
         return refuse_datacenter(session, grain);
-      warn_of_datacenter_in_name(command, session, grain);
+      warn_of_datacenter_in_name(command, session, lookups, grain);
     }
   }
   return std::nullopt;

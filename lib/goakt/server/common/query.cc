@@ -1,5 +1,8 @@
 #include "goakt/server/common/query.h"
 
+#include "goakt/base/formats/percent_encoding.h"
+
+#include <algorithm>
 #include <charconv>
 #include <string>
 
@@ -16,6 +19,27 @@ OrProblem<std::int64_t> number_in_range(std::string_view name, std::string_view 
 }
 
 }  // namespace
+
+void add_query(std::string_view text, Request& request) {
+  const auto decoded = [](std::string_view part) {
+    std::string spaced(part);
+    std::replace(spaced.begin(), spaced.end(), '+', ' ');
+    std::string out;
+    return percent_decode(spaced, out) ? out : spaced;
+  };
+  while (!text.empty()) {
+    const auto end = text.find('&');
+    const std::string_view pair = text.substr(0, end);
+    const auto equals = pair.find('=');
+    text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
+    if (pair.empty()) continue;
+    std::string name = decoded(pair.substr(0, equals));
+    if (request.query.contains(name))
+      name += Request::kRepetitionMark + std::to_string(request.query.size());
+    request.query.emplace(std::move(name),
+                          equals == std::string_view::npos ? "" : decoded(pair.substr(equals + 1)));
+  }
+}
 
 std::optional<std::int64_t> parse_integer(std::string_view text) {
   std::int64_t number = 0;

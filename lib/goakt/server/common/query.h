@@ -9,6 +9,9 @@
 
 namespace goakt::server {
 
+// Adds the parameters "a=b&c" to the request. Text with an invalid escape stays as it is.
+void add_query(std::string_view text, Request& request);
+
 // Returns nothing unless the whole text is a decimal integer.
 std::optional<std::int64_t> parse_integer(std::string_view text);
 // A query parameter that is an integer, or `otherwise` if it is absent. Error: invalid_argument if

@@ -1,11 +1,11 @@
 #include "goakt/server/common/server.h"
 
-#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/uuid.h"
 #include "goakt/server/common/auth/authenticator.h"
 #include "goakt/server/common/auth/cors.h"
 #include "goakt/server/common/problem_response.h"
+#include "goakt/server/common/query.h"
 #include "goakt/server/common/router.h"
 
 #include <algorithm>
@@ -42,28 +42,6 @@ void read_headers(std::string_view fields, Request& request) {
       request.headers.emplace(name, line.substr(name.size() + 1));
     else if (is_proxy_header(name))
       request.listener = ListenerKind::proxy;
-  }
-}
-
-// Parses "a=b&c". Text with an invalid escape stays as it is.
-void read_query(std::string_view text, Request& request) {
-  const auto decoded = [](std::string_view part) {
-    std::string spaced(part);
-    std::replace(spaced.begin(), spaced.end(), '+', ' ');
-    std::string out;
-    return percent_decode(spaced, out) ? out : spaced;
-  };
-  while (!text.empty()) {
-    const auto end = text.find('&');
-    const std::string_view pair = text.substr(0, end);
-    const auto equals = pair.find('=');
-    text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
-    if (pair.empty()) continue;
-    std::string name = decoded(pair.substr(0, equals));
-    if (request.query.contains(name))
-      name += Request::kRepetitionMark + std::to_string(request.query.size());
-    request.query.emplace(std::move(name),
-                          equals == std::string_view::npos ? "" : decoded(pair.substr(equals + 1)));
   }
 }
 
@@ -202,7 +180,7 @@ Request HttpServer::request_of(const http::server::Request& received) const {
   Request request;
   request.method = received.method;
   request.path = received.path();
-  read_query(received.query(), request);
+  add_query(received.query(), request);
   request.peer = received.peer;
   if (!received.certificate.empty()) {
     request.certificate_expiry = received.certificate_expiry;

@@ -72,6 +72,8 @@ const std::map<std::string, Sample>& samples() {
                         "\n"
                         R"({"to":"nobody","type":"google.protobuf.StringValue","message":"hi"})"
                         "\n"}},
+      {"POST /v1/batch",
+       {"/v1/batch", R"({"requests":[{"method":"DELETE","path":"/v1/actors/a"}]})"}},
       {"POST /v1/topics/{topic}/messages", {"/v1/topics/news/messages", kHello}},
       {"PUT /v1/declarations/{source}",
        {"/v1/declarations/shop", R"({"actors":[{"name":"new","kind":"test.quiet"}]})"}},

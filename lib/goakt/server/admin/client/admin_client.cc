@@ -165,6 +165,21 @@ std::optional<CallFailure> refuse_ambiguous_path(const Endpoints& endpoints,
       {});
 }
 
+// Returns the first calls that fit into one batch, as its member "requests".
+std::vector<Json> batch_of(std::span<const Call> calls) {
+  constexpr std::size_t kMaxCalls = 1'000;
+  constexpr std::size_t kMaxBytes = 512 << 10;
+  std::vector<Json> requests;
+  std::size_t bytes = 0;
+  for (const Call& call : calls.first(std::min(calls.size(), kMaxCalls))) {
+    bytes += call.target.size() + call.body.size();
+    if (bytes > kMaxBytes) break;
+    Json& request = requests.emplace_back(Json{{"method", call.method}, {"path", call.target}});
+    if (!call.body.empty()) request.set_raw("body", call.body);
+  }
+  return requests;
+}
+
 std::string traced(const http::Header& header) {
   const bool is_secret =
       is_credential_name(header.name) && !equal_ignoring_case(header.name, "WWW-Authenticate");
@@ -327,6 +342,49 @@ CallResult Client::call(Call call) {
     return Answer{response->status, std::move(response->body),
                   std::string(response->header("content-type")), std::move(response->headers)};
   }
+}
+
+std::vector<CallResult> Client::call_some(std::span<const Call> calls) {
+  std::vector<Json> requests = batch_of(calls);
+  const std::size_t size = requests.size();
+  if (size < 2) return {call(calls.front())};
+  const auto all_fail = [&](CallFailure failure) {
+    const CallResult each =
+        tl::unexpected<CallFailure>(options_.dry_run ? failure : std::move(failure).in_doubt());
+    return std::vector<CallResult>(size, each);
+  };
+  const auto answer = post("/v1/batch", Json().set("requests", std::move(requests)).dump());
+  if (!answer) {
+    const CallFailure& failure = answer.error();
+    // 409 says that an earlier attempt with the same key is still running.
+    if (failure.exit == kExitOutcomeUnknown || failure.status == 409 || failure.status == 500)
+      return all_fail(failure);
+    if (failure.status == 0 || failure.exit == kExitNotApplied) return {answer};
+    // The refusal of a single request names its target, also in the audit log.
+    return {call(calls.front())};
+  }
+  const Json document = Json::parse(answer->body).value_or(Json());
+  const auto items = document.items(options_.dry_run ? "detail.items" : "items");
+  if (items.empty() || items.size() > size)
+    return all_fail(CallFailure::from_answer(502, answer->body));
+  std::vector<CallResult> results;
+  for (const Json& item : items) results.push_back(result_in_batch(calls[results.size()], item));
+  return results;
+}
+
+CallResult Client::result_in_batch(const Call& batched, const Json& result) {
+  http::Request request;
+  request.method = batched.method;
+  request.target = batched.target;
+  if (options_.dry_run) add_parameter(request.target, "dryRun=true");
+  http::Response response;
+  response.status = static_cast<int>(result.count("status").value_or(502));
+  response.body = result.text("body");
+  if (response.status < 400)
+    return Answer{response.status, std::move(response.body), result.text("contentType"), {}};
+  // The batch has ended with it, so the retries at all endpoints keep the order.
+  if (was_turned_away(request, response)) return call(batched);
+  return tl::unexpected<CallFailure>(failure_of(request, response, std::nullopt, {}));
 }
 
 CallResult Client::stream(Call call, const http::Receiver& receive, milliseconds idle) {

@@ -7,8 +7,14 @@
 #include <chrono>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
+
+namespace goakt {
+class Json;
+}
 
 namespace goakt::admin {
 
@@ -88,6 +94,10 @@ class Client {
   Client(Endpoints endpoints, Options options);
 
   [[nodiscard]] CallResult call(Call call);
+  // Makes changes in order, with one request. Returns the results of the first ones, at least one,
+  // as call() would have; the others have not been tried. Their bodies must be JSON or empty, and
+  // they must have no headers.
+  [[nodiscard]] std::vector<CallResult> call_some(std::span<const Call> calls);
   [[nodiscard]] CallResult get(std::string_view target);
   [[nodiscard]] CallResult post(std::string_view target, std::string body,
                                 std::string_view content_type = "application/json");
@@ -111,6 +121,7 @@ class Client {
  private:
   CallFailure failure_of(const http::Request& request, const Result<http::Response>& response,
                          const std::optional<Error>& lost, std::string_view id) const;
+  CallResult result_in_batch(const Call& batched, const Json& result);
   bool is_change(const http::Request& request) const;
   [[nodiscard]] Result<http::Response> try_endpoints(const http::Request& request, bool only_first);
   http::Request prepare(Call call, std::string& id);

@@ -46,6 +46,28 @@ void RequestAudit::record(const Entry& entry) const {
   write(entry, std::string_view::npos);
 }
 
+void RequestAudit::record_batch(std::span<const Batched> requests) const {
+  // Collectors of logs cut or split longer lines.
+  constexpr std::size_t kLineBytes = 8 << 10;
+  std::string text;
+  for (const Batched& one : requests) {
+    const Request& request = *one.request;
+    // The query is decoded, so it could contain the separators.
+    std::string query = audited_query(request);
+    std::ranges::replace(query, ' ', '+');
+    text.append(text.empty() ? "" : "; ").append(request.method).append(" ").append(request.path);
+    text.append(query.empty() ? "" : "?").append(query);
+    text.append(" ").append(std::to_string(one.status));
+    if (text.size() < kLineBytes && &one != &requests.back()) continue;
+    log_.log().info("batch", {{"requestId", request.request_id},
+                              {"caller", request.caller},
+                              {"peer", request.peer},
+                              {"role", role_name(request.role)},
+                              {"requests", text}});
+    text.clear();
+  }
+}
+
 void RequestAudit::record_refusal(const Entry& entry) {
   const Request& request = entry.request;
   // The caller of a forwarded request is whatever the other node says.

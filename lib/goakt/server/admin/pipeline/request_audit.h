@@ -7,6 +7,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string>
 
 namespace goakt::telemetry {
@@ -33,6 +34,12 @@ class RequestAudit {
     std::string node;  // the name of this node
   };
 
+  // A request that was part of a batch.
+  struct Batched {
+    const Request* request;
+    int status;
+  };
+
   // `suppressed` counts the refusals that get no entry. All arguments must outlive this object.
   RequestAudit(const telemetry::AuditLog& log, std::atomic<std::uint64_t>& suppressed,
                const Clock& clock);
@@ -40,6 +47,8 @@ class RequestAudit {
 
   // Always writes the whole entry.
   void record(const Entry& entry) const;
+  // Names each of the requests of one batch, many on one line. The batch has an entry of its own.
+  void record_batch(std::span<const Batched> requests) const;
   // Writes the entry if the rate permits. The number of those that were suppressed is written
   // before the next refusal, or by the destructor.
   void record_refusal(const Entry& entry);

@@ -13,6 +13,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <exception>
+#include <functional>
 #include <tuple>
 #include <utility>
 
@@ -48,18 +50,6 @@ std::string seconds_text(Duration wait) {
   return std::to_string(std::chrono::ceil<std::chrono::seconds>(wait).count());
 }
 
-Response with_selected_fields(Response response, const Request& request) {
-  const std::string_view fields = request.query_value("fields");
-  if (request.method == "GET" && !fields.empty() && response.status == 200 &&
-      response.content_type == kJsonType && !response.is_stream()) {
-    if (auto json = Json::parse(response.body)) {
-      select_fields(*json, fields);
-      response.body = json->dump() + "\n";
-    }
-  }
-  return response;
-}
-
 }  // namespace
 
 RequestPipeline::RequestPipeline(const config::Settings& settings, const Dependencies& dependencies)
@@ -75,8 +65,11 @@ RequestPipeline::RequestPipeline(const config::Settings& settings, const Depende
                   static_cast<double>(settings.get(config::kAdminRate)) * 0.4,
                   SystemClock::instance()),
       idempotency_(SystemClock::instance()),
-      audit_(dependencies.audit_log, admin_metrics_.unaudited_refusals, SystemClock::instance()) {
+      audit_(dependencies.audit_log, admin_metrics_.unaudited_refusals, SystemClock::instance()),
+      batches_(std::bind_front(&RequestPipeline::handle_batched, this), audit_,
+               quota_bytes(node_)) {
   add_console_routes(console_routes_);
+  batches_.add_route(dependencies.router);
 }
 
 std::optional<Response> RequestPipeline::admit(Request& request) {
@@ -118,11 +111,34 @@ std::optional<Response> RequestPipeline::authorize(Request& request) const {
 
 Response RequestPipeline::handle(Request& request) {
   const auto begin = std::chrono::steady_clock::now();
+  Response response = process_as_sent(request);
+  record(request, response, std::chrono::steady_clock::now() - begin);
+  return response;
+}
+
+Response RequestPipeline::handle_batched(Request& request) {
+  const auto begin = std::chrono::steady_clock::now();
+  std::optional<Response> response = authorize(request);
+  // Their responses may be streams, and their idempotency keys are those of their receivers.
+  if (!response && (request.route->is_call || request.route->path == "/v1/trace"))
+    response = problem_response(
+        ProblemDetails(Problem::invalid_argument, "a batch cannot contain messages or a trace")
+            .with_hint("send many messages with POST /v1/messages"),
+        request);
+  try {
+    if (!response) response = process_as_sent(request);
+  } catch (const std::exception& error) {
+    response = problem_response(ProblemDetails(Problem::internal, error.what()), request);
+  }
+  count(request, *response, std::chrono::steady_clock::now() - begin);
+  return *std::move(response);
+}
+
+Response RequestPipeline::process_as_sent(Request& request) {
   // Locating rewrites these, but the audit log shows what the caller has sent.
   auto sent = std::pair(request.path, request.query);
   Response response = process(request);
   std::tie(request.path, request.query) = std::move(sent);
-  record(request, response, std::chrono::steady_clock::now() - begin);
   return response;
 }
 
@@ -138,7 +154,7 @@ Response RequestPipeline::handle_forwarded(Request& request) {
                       : details ? problem_response(*details, request)
                                 : forwarder_.dispatch_forwarded(request);
   record(request, response, std::chrono::steady_clock::now() - begin);
-  return response;
+  return with_selected_fields(std::move(response), request);
 }
 
 bool RequestPipeline::is_served_while_starting(const Request& request) const {

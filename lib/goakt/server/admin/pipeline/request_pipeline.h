@@ -4,6 +4,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/server/admin/admin_metrics.h"
 #include "goakt/server/admin/forwarding/forwarder.h"
+#include "goakt/server/admin/pipeline/batches.h"
 #include "goakt/server/admin/pipeline/idempotency.h"
 #include "goakt/server/admin/pipeline/request_audit.h"
 #include "goakt/server/admin/rest.h"
@@ -36,7 +37,7 @@ class RequestPipeline {
     const operations::LocalNode& node;
     const operations::Health& health;
     telemetry::AuditLog& audit_log;
-    const Router& router;
+    Router& router;  // gets the route of batches
     const Router& startup_routes;
     AdminMetrics& admin_metrics;
     StreamPump& pump;
@@ -70,6 +71,10 @@ class RequestPipeline {
  private:
   std::optional<Response> find_refusal(Request& request);
   std::optional<Response> authorize(Request& request) const;
+  // Handles a request of a batch, for which the rate limit has counted the batch.
+  Response handle_batched(Request& request);
+  // Calls process(), and leaves the request as the audit log shows it.
+  Response process_as_sent(Request& request);
   Response process(Request& request);
   bool is_served_while_starting(const Request& request) const;
   Response starting_response(const Request& request) const;
@@ -90,6 +95,7 @@ class RequestPipeline {
   RateLimit rate_limit_;
   IdempotencyStore idempotency_;
   RequestAudit audit_;
+  Batches batches_;  // last, because its threads use the others
 };
 
 }  // namespace goakt::admin
