@@ -1,5 +1,7 @@
 #include "commands/line_batcher.h"
 
+#include <algorithm>
+
 namespace goaktctl {
 
 void LineBatcher::finish() {
@@ -30,6 +32,14 @@ std::optional<Batch> LineBatcher::take(bool partial) {
   scanned_ = 0;
   lines_ = 0;
   return batch;
+}
+
+std::size_t next_batch_lines(std::size_t lines, std::chrono::duration<double> took) {
+  constexpr double kSeconds = 0.5;
+  constexpr double kNodeLimit = 10'000;
+  const double fitting = static_cast<double>(lines) * kSeconds / std::max(took.count(), 1e-6);
+  return static_cast<std::size_t>(
+      std::clamp(fitting, static_cast<double>(LineBatcher::Limits().lines), kNodeLimit));
 }
 
 }  // namespace goaktctl

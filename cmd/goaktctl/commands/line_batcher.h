@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -22,10 +23,12 @@ class LineBatcher {
  public:
   struct Limits {
     std::size_t lines = 1'000;
-    std::size_t bytes = 1 << 20;
+    std::size_t bytes = 4 << 20;
   };
 
   explicit LineBatcher(Limits limits) : limits_(limits) {}
+
+  void set_max_lines(std::size_t lines) { limits_.lines = lines; }
 
   void feed(std::string_view bytes) { pending_.append(bytes); }
 
@@ -58,5 +61,10 @@ class LineBatcher {
   std::size_t lines_ = 0;     // in pending_[0, scanned_)
   std::uint64_t next_line_ = 1;
 };
+
+// Returns the most lines for the next request, after one with that many has taken that long. Large
+// requests stay below the node's rate limit, and brief ones show progress and leave little in
+// doubt.
+std::size_t next_batch_lines(std::size_t lines, std::chrono::duration<double> took);
 
 }  // namespace goaktctl

@@ -1,4 +1,5 @@
 #include "command.h"
+#include "commands/send_copies.h"
 #include "commands/send_file.h"
 #include "exit_codes.h"
 #include "interrupt.h"
@@ -12,7 +13,6 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <thread>
 #include <unistd.h>
 #include <utility>
 
@@ -28,8 +28,8 @@ struct SendOptions {
 
   // Appends the flags to those of a command.
   std::vector<Flag> flags_after(std::vector<Flag> flags);
-  // Posts the messages to the target, prints the result and returns the exit code.
-  int send(Session& session, const std::string& target) const;
+  // Sends the messages to the receiver, prints the result and returns the exit code.
+  int send(Session& session, const std::string& name) const;
 };
 
 struct AskOptions {
@@ -45,12 +45,6 @@ struct AskOptions {
 constexpr std::string_view kKeyHelp =
     "makes retries safe: within state.key-retention, a durable grain applies the message once and "
     "returns the first reply again; other receivers refuse a key";
-
-goakt::admin::Call message_call(std::string target, const Json& body, std::string key) {
-  goakt::admin::Call call{"POST", std::move(target), body.dump(), "application/json", {}};
-  if (!key.empty()) call.headers.push_back({std::string(goakt::admin::kKeyHeader), std::move(key)});
-  return call;
-}
 
 // Prints the elements of a streamed reply as they arrive, one on each line.
 class ElementPrinter {
@@ -105,40 +99,11 @@ std::vector<Flag> SendOptions::flags_after(std::vector<Flag> flags) {
   return flags;
 }
 
-int SendOptions::send(Session& session, const std::string& target) const {
+int SendOptions::send(Session& session, const std::string& name) const {
   std::string error;
-  const auto document = body.document(error);
+  auto document = body.document(error);
   if (!document) return session.usage(error);
-  int exit = Exit::ok;
-  std::int64_t accepted = 0;
-  bool is_committed = false;
-  const auto begin = std::chrono::steady_clock::now();
-  for (; accepted < count; ++accepted) {
-    if (count > 1 && !session.quiet() && !session.settings().on("dry-run"))
-      set_exit_message("\n" + std::to_string(accepted) +
-                       (accepted == 1 ? " message was" : " messages were") +
-                       " accepted, one more may have been\n");
-    if (rate > 0)
-      std::this_thread::sleep_until(begin +
-                                    std::chrono::nanoseconds(accepted * 1'000'000'000 / rate));
-    const std::string own_key =
-        key.empty() || accepted == 0 ? key : key + "-" + std::to_string(accepted);
-    // There is no response after an error or a dry run.
-    const auto response = session.send(message_call(target, *document, own_key), exit);
-    if (!response) break;
-    is_committed = response->find("committed") != nullptr;
-  }
-  const bool is_complete = accepted >= count;
-  Json result = {{"accepted", accepted}};
-  if (is_committed) result["committed"] = true;
-  if (!session.out().is_table() && (is_complete || accepted > 0))
-    session.out().document(result);
-  else if (is_complete)
-    session.out().raw(is_committed ? "committed\n" : "accepted\n");
-  if (is_complete || accepted == 0) return exit;
-  return session.fail(Exit::partial, "partial",
-                      std::to_string(accepted) + " of " + std::to_string(count) +
-                          " messages were accepted, one more may have been");
+  return send_copies(session, {name, *std::move(document), key, count, rate});
 }
 
 std::vector<Flag> AskOptions::flags_after(std::vector<Flag> flags) {
@@ -212,7 +177,7 @@ Command send_command() {
         if (!o->file.empty()) return send_file(session, o->file);
         if (o->name.empty())
           return session.usage("NAME is required", "to send messages from a file, use -f FILE");
-        return o->message.send(session, receiver_target(o->name, "/messages"));
+        return o->message.send(session, o->name);
       },
       .exits = {Exit::not_found, Exit::conflict, Exit::partial, Exit::actor_error},
       .prints = Prints::document,

@@ -7,6 +7,7 @@
 #include "output/text.h"
 #include "requests/stream.h"
 
+#include <atomic>
 #include <cerrno>
 #include <condition_variable>
 #include <cstring>
@@ -61,6 +62,8 @@ class BatchReader {
     return batch;
   }
 
+  void set_max_lines(std::size_t lines) { max_lines_ = lines; }
+
   // The error that ended the input; empty if it was read to its end.
   std::string error() {
     std::lock_guard lock(mutex_);
@@ -104,8 +107,11 @@ class BatchReader {
         if (got == 0) break;
         batcher.feed({buffer.data(), static_cast<std::size_t>(got)});
       }
-      while (auto batch = batcher.full())
+      while (auto batch = batcher.full()) {
         if (!push(std::move(*batch))) return;
+        batcher.set_max_lines(max_lines_);
+        waiting_since.reset();
+      }
       if (batcher.unfinished_bytes() > (kMaxLineMebibytes << 20U)) {
         if (auto batch = batcher.rest(); batch && !push(std::move(*batch))) return;
         return end("line " + with_thousands(batcher.next_line()) + " is longer than " +
@@ -128,6 +134,7 @@ class BatchReader {
   }
 
   const int input_;
+  std::atomic<std::size_t> max_lines_ = LineBatcher::Limits().lines;
   std::mutex mutex_;  // guards the members below
   std::condition_variable changed_;
   std::deque<Batch> ready_;
@@ -212,12 +219,15 @@ int open_input(const std::string& file) {
 
 }  // namespace
 
+void allow_time_for_lines(Session& session) {
+  session.client().set_timeout(std::max<std::chrono::milliseconds>(
+      session.settings().duration("timeout"), std::chrono::minutes(6)));
+}
+
 int send_file(Session& session, const std::string& file) {
   const int input = open_input(file);
   if (input < 0) return session.usage("cannot read " + file + ": " + std::strerror(errno));
-  // A batch may contain a thousand asks, each with its own timeout.
-  session.client().set_timeout(std::max<std::chrono::milliseconds>(
-      session.settings().duration("timeout"), std::chrono::minutes(6)));
+  allow_time_for_lines(session);
   SendProgress progress(session, !session.quiet() && is_terminal(STDERR_FILENO));
   int exit = Exit::ok;
   {
@@ -227,9 +237,11 @@ int send_file(Session& session, const std::string& file) {
                                 with_thousands(batch->first_line + batch->lines - 1);
       if (!session.quiet() && !session.settings().on("dry-run"))
         set_exit_message("\n" + lines + kUncertain + "\n");
+      const auto sent_at = Clock::now();
       const auto result =
           session.client().post("/v1/messages?firstLine=" + std::to_string(batch->first_line),
                                 std::move(batch->text), "application/x-ndjson");
+      reader.set_max_lines(next_batch_lines(batch->lines, Clock::now() - sent_at));
       if (!result) {
         progress.finish();
         exit = session.report(result.error());

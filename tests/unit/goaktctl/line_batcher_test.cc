@@ -47,6 +47,13 @@ TEST_CASE("a line that exceeds the limit is a batch of its own") {
   CHECK(batcher.rest()->first_line == 3);
 }
 
+TEST_CASE("requests grow to the limit of the node while they are brief") {
+  using std::chrono::milliseconds;
+  CHECK(next_batch_lines(1'000, milliseconds(5)) == 10'000);
+  CHECK(next_batch_lines(10'000, milliseconds(1'000)) == 5'000);
+  CHECK(next_batch_lines(10'000, milliseconds(60'000)) == 1'000);
+}
+
 TEST_CASE("a last line without a line feed counts, an empty end does not") {
   LineBatcher batcher({});
   batcher.feed("a\n\nb");

@@ -44,6 +44,8 @@ namespace {
 constexpr std::int64_t kMaxAskMs = 300'000;
 constexpr std::size_t kMaxLines = 10'000;
 constexpr std::size_t kMaxAsksInFlight = 256;
+// A line is sent when this many further ones have been read.
+constexpr std::size_t kMaxLinesAhead = 256;
 
 // How long a tell to a durable grain waits for its commit.
 Duration commit_timeout(const Request& request, const operations::LocalNode& node) {
@@ -272,6 +274,74 @@ Prepared plan_call(bool asks, AdminMetrics& admin_metrics, const Request& reques
        &admin_metrics] { return run_ask(*call, timeout, wants_bytes, request, admin_metrics); }};
 }
 
+struct Receiver {
+  Ref to;
+  const Kind* kind;
+};
+
+// Finds the receivers of the lines of one request. Finding an actor of another node and its kind
+// takes round trips, so that is done once for each name, and for many names at the same time.
+class Receivers {
+ public:
+  explicit Receivers(const operations::LocalNode& node) : node_(node) {}
+
+  // Begins to look for a top-level actor of another member, for a later find().
+  void expect(const std::string& name) {
+    if (node_.registry() == nullptr || name.find_first_of("/@") != std::string::npos ||
+        remote_.contains(name) || searches_.contains(name) || !names::check_user_actor(name) ||
+        LocalActors(node_.system()).find({}, name))
+      return;
+    cluster::ActorDirectory& directory = node_.registry()->directory;
+    searches_.emplace(
+        name,
+        Search{Completion<Pid>::of([&](auto done) { directory.resolve(name, std::move(done)); }),
+               Completion<Directory::Record>::of(
+                   [&](auto done) { directory.read_record(name, std::move(done)); }),
+               time_after(SystemClock::instance().now(), node_.ask_timeout())});
+  }
+
+  Result<Receiver> find(const std::string& name) {
+    if (const auto known = remote_.find(name); known != remote_.end()) return known->second;
+    if (const Ref to = Ref::parse(name); to.grain() != nullptr) {
+      GOAKT_CHECK(to.grain()->validate());
+      return Receiver{to, await_kind_of(to, node_)};
+    }
+    if (const auto search = searches_.extract(name)) {
+      const TimePoint deadline = search.mapped().deadline;
+      const auto pid = search.mapped().actor->wait(deadline - SystemClock::instance().now());
+      const auto record = search.mapped().record->wait(deadline - SystemClock::instance().now());
+      // After a failure, the actor may have been spawned by an earlier line.
+      if (pid && record && !pid->is_local())
+        return receiver_of_actor(name, *pid, node_.kinds().find(record->kind));
+    }
+    GOAKT_TRY(const Pid pid, find_on_any_node(node_, name));
+    return receiver_of_actor(name, pid, await_kind_of(pid, node_));
+  }
+
+ private:
+  struct Search {
+    std::shared_ptr<Completion<Pid>> actor;
+    std::shared_ptr<Completion<Directory::Record>> record;
+    TimePoint deadline;
+  };
+
+  Receiver receiver_of_actor(const std::string& name, const Pid& pid, const Kind* kind) {
+    Receiver receiver{pid, kind};
+    // Through the route of the name, the lines keep their order if the actor moves between them.
+    if (node_.registry() != nullptr && !names::is_reserved(name)) {
+      cluster::ActorDirectory& directory = node_.registry()->directory;
+      if (!pid.is_local() || directory.is_routing(name))
+        receiver.to = directory.handle_of(name).value_or(pid);
+    }
+    if (!pid.is_local()) remote_.emplace(name, receiver);
+    return receiver;
+  }
+
+  const operations::LocalNode& node_;
+  std::unordered_map<std::string, Receiver> remote_;
+  std::unordered_map<std::string, Search> searches_;
+};
+
 // The response line of a message: its number, and the members of its result.
 std::string line_of(std::int64_t number, const OrProblem<Json>& result) {
   const std::string members =
@@ -284,41 +354,39 @@ std::string line_of(std::int64_t number, const OrProblem<Json>& result) {
 // message, in the same order.
 class Batch {
  public:
+  // Unless it `sends`, the response has only the problems.
   Batch(const operations::LocalNode& node, const schema::CurrentTypes& types,
-        std::int64_t first_line, CallKey key, Duration commit_timeout)
+        std::int64_t first_line, CallKey key, Duration commit_timeout, bool sends)
       : node_(node),
         types_(types),
         key_(std::move(key)),
         commit_timeout_(commit_timeout),
-        line_(first_line) {}
+        sends_(sends),
+        line_(first_line),
+        receivers_(node) {}
 
-  // Returns true if the line has a valid message; if it is invalid, the response has its problem.
   // Empty lines have a number, but no response.
-  bool take(std::string_view text, bool sends) {
+  void take(std::string_view text) {
     const std::int64_t number = line_++;
-    if (text.empty()) return false;
-    auto line = read(text, number);
-    if (line && !sends) return true;
-    if (line) line->call.send(line->timeout);
-    const bool is_valid = line.has_value();
-    if (is_valid && line->timeout) ++asks_in_flight_;
-    pending_.emplace_back(number, std::move(line));
-    // Lines that wait for nothing are written at once, unless an earlier one still waits.
-    while (!pending_.empty() &&
-           (!waits(pending_.front().second) || asks_in_flight_ > kMaxAsksInFlight))
-      write_first();
-    return is_valid;
+    if (text.empty()) return;
+    ahead_.emplace_back(number, parse(text));
+    if (const auto& parsed = ahead_.back().second) receivers_.expect(parsed->name);
+    if (ahead_.size() > kMaxLinesAhead) send_first();
   }
 
   std::string finish() {
+    while (!ahead_.empty()) send_first();
     while (!pending_.empty()) write_first();
     return std::move(out_);
   }
 
+  std::size_t valid_lines() const { return valid_lines_; }
+
  private:
-  struct Receiver {
-    Ref to;
-    const Kind* kind;
+  struct ParsedLine {
+    std::string name;
+    MessageBody body;
+    std::optional<Duration> timeout;  // of an ask
   };
 
   struct Line {
@@ -345,7 +413,23 @@ class Batch {
     pending_.pop_front();
   }
 
-  OrProblem<Line> read(std::string_view text, std::int64_t number) {
+  void send_first() {
+    auto& [number, parsed] = ahead_.front();
+    OrProblem<Line> line = parsed ? prepare(*std::move(parsed), number) : problem(parsed.error());
+    if (line) ++valid_lines_;
+    if (line && sends_) line->call.send(line->timeout);
+    if (!line || sends_) {
+      if (waits(line)) ++asks_in_flight_;
+      pending_.emplace_back(number, std::move(line));
+    }
+    ahead_.pop_front();
+    // Lines that wait for nothing are written at once, unless an earlier one still waits.
+    while (!pending_.empty() &&
+           (!waits(pending_.front().second) || asks_in_flight_ > kMaxAsksInFlight))
+      write_first();
+  }
+
+  OrProblem<ParsedLine> parse(std::string_view text) const {
     if (!is_plain_text(text))
       return problem(Problem::invalid_argument, "the line is not UTF-8 text");
     std::string name;
@@ -357,13 +441,18 @@ class Batch {
         timeout = std::chrono::milliseconds(*given);
     });
     if (!body) return problem(std::move(body).error());
-    const auto receiver = find(name);
+    return ParsedLine{std::move(name), *std::move(body), timeout};
+  }
+
+  OrProblem<Line> prepare(ParsedLine&& parsed, std::int64_t number) {
+    const std::optional<Duration> timeout = parsed.timeout;
+    const auto receiver = receivers_.find(parsed.name);
     if (!receiver) return problem(receiver.error());
     const GrainId* const grain = receiver->to.grain();
-    CallKey key = key_of(*body, number);
+    CallKey key = key_of(parsed.body, number);
     if (const Status allowed = check_idempotency_key(key.text); !allowed)
       return problem(allowed.error());
-    auto call = OperatorCall::prepare(receiver->to, receiver->kind, *std::move(body),
+    auto call = OperatorCall::prepare(receiver->to, receiver->kind, std::move(parsed.body),
                                       std::move(key), node_);
     if (!call) return problem(std::move(call).error());
     if (!timeout) call->drop_reply();
@@ -383,31 +472,16 @@ class Batch {
     return key;
   }
 
-  // Finding an actor on another node and its kind takes round trips, so it is done once per batch.
-  Result<Receiver> find(const std::string& name) {
-    if (const auto known = remote_.find(name); known != remote_.end()) return known->second;
-    if (const Ref to = Ref::parse(name); to.grain() != nullptr) {
-      GOAKT_CHECK(to.grain()->validate());
-      return Receiver{to, await_kind_of(to, node_)};
-    }
-    GOAKT_TRY(const Pid pid, find_on_any_node(node_, name));
-    Receiver receiver{pid, await_kind_of(pid, node_)};
-    // Through the route of the name, the lines keep their order if the actor moves between them.
-    if (node_.registry() != nullptr && !names::is_reserved(name)) {
-      cluster::ActorDirectory& directory = node_.registry()->directory;
-      if (!pid.is_local() || directory.is_routing(name))
-        receiver.to = directory.handle_of(name).value_or(pid);
-    }
-    if (!pid.is_local()) remote_.emplace(name, receiver);
-    return receiver;
-  }
-
   const operations::LocalNode& node_;
   const schema::CurrentTypes& types_;
   const CallKey key_;
   const Duration commit_timeout_;
+  const bool sends_;
   std::int64_t line_;
-  std::unordered_map<std::string, Receiver> remote_;
+  Receivers receivers_;
+  // The lines whose receivers are being found, with their numbers.
+  std::deque<std::pair<std::int64_t, OrProblem<ParsedLine>>> ahead_;
+  std::size_t valid_lines_ = 0;
   std::string out_;
   std::deque<std::pair<std::int64_t, OrProblem<Line>>> pending_;  // with their numbers
   std::size_t asks_in_flight_ = 0;
@@ -432,21 +506,20 @@ Prepared send_lines(const Request& request, const operations::LocalNode& node,
   const Duration timeout = commit_timeout(request, node);
   PlannedChange change{"messages.send", node.name(), {}, {}};
   if (request.dry_run) {
-    Batch batch(node, types, *first, *key, timeout);
-    std::size_t good = 0;
-    for_each_line(text, [&](std::string_view line) { good += batch.take(line, false) ? 1 : 0; });
-    change.summary = "would send " + counted(good, "message");
+    Batch batch(node, types, *first, *key, timeout, /*sends=*/false);
+    for_each_line(text, [&](std::string_view line) { batch.take(line); });
     Json refused = Json::array();
     for_each_line(batch.finish(), [&](std::string_view line) {
       refused.push_back(Json::parse(line).value_or(line));
     });
-    change.detail.emplace().set("messages", good).set("refused", std::move(refused));
+    change.summary = "would send " + counted(batch.valid_lines(), "message");
+    change.detail.emplace().set("messages", batch.valid_lines()).set("refused", std::move(refused));
     return change;
   }
   // `text` refers to the request, which outlives this function.
   change.run = [&node, &types, text, first = *first, key = *key, timeout]() -> HandlerResult {
-    Batch batch(node, types, first, key, timeout);
-    for_each_line(text, [&](std::string_view line) { batch.take(line, true); });
+    Batch batch(node, types, first, key, timeout, /*sends=*/true);
+    for_each_line(text, [&](std::string_view line) { batch.take(line); });
     Response response;
     response.content_type = kLinesType;
     response.body = batch.finish();
