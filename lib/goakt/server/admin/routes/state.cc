@@ -1,5 +1,7 @@
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/base/async/completion.h"
 #include "goakt/base/formats/percent_encoding.h"
+#include "goakt/durable/projections/projection.h"
 #include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/repair.h"
 #include "goakt/durable/storage/retention.h"
@@ -175,12 +177,24 @@ ProblemDetails no_state(const std::string& id) {
 
 // A projection that loses its position replays the feed. Only a reset checks that this is complete.
 OrProblem<void> check_removable_state(const StateStore& store, const std::string& id) {
+  if (GrainId(id).name() != kProjectionName) return {};
   const auto projections = storage::all_projections(*store.database, {});
   if (!projections) return read_problem(projections.error());
   if (std::ranges::count(*projections, id) != 0)
     return problem(Problem::invalid_argument, id + " is a projection",
                    "use goaktctl projection reset, or goaktctl projection drop");
   return {};
+}
+
+// An active grain has its state in memory until it notices the fence. Any other would be activated
+// only to find that nothing is stored.
+void wake_if_active(const operations::LocalNode& node, const std::string& id) {
+  const GrainId grain(id);
+  const node::DatacenterRole* const role = node.datacenter_role();
+  const auto elsewhere = find_grain_elsewhere(grain, node);
+  if (!elsewhere || *elsewhere || !grain.validate() || GrainAccess(node.system()).find(grain) ||
+      (role != nullptr && !role->router()->is_local(grain)))
+    wake_durable(node.system(), id);
 }
 
 HandlerResult list_states(const Request& request, const StateStore& store) {
@@ -267,10 +281,15 @@ Prepared remove_state(const Request& request, const StateStore& store) {
   if (const auto allowed = check_removable_state(store, id); !allowed)
     return problem(allowed.error());
   const storage::Repair repair = storage::delete_state(id);
-  const auto run = [=] {
-    return run_repair(store, repair, no_state(id)).map([&](auto) {
-      return json_response(Json{{"id", id}});
-    });
+  const auto run = [=]() -> HandlerResult {
+    // The plan has found the state. If it has gone since, a second removal changes nothing.
+    storage::Repair removal = repair;
+    removal.condition = [](storage::Connection&) -> Result<bool> { return true; };
+    const auto removed = storage::apply_repair(*store.database, removal);
+    // A removal that has failed may have fenced the grain, too.
+    wake_if_active(store.node, id);
+    if (!removed) return write_problem(removed.error());
+    return json_response(Json{{"id", id}});
   };
   return plan_if(store, repair, no_state(id),
                  {"state.delete", id, "would delete the state and reminders of " + id, run});
@@ -290,8 +309,7 @@ Status erase_in_steps(const StateStore& store, const std::string& id,
                             {"messages", erased.messages},
                             {"events", erased.events},
                             {"replies", erased.replies}});
-  // An active grain has its state in memory until it notices the fence.
-  wake_durable(store.node.system(), id);
+  wake_if_active(store.node, id);
   // Whoever has mistyped the id must not believe that the data is gone.
   if (erasure.is_done() && erased.total() == 0)
     return fail(
