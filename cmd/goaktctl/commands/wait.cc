@@ -153,13 +153,14 @@ Snapshot with_readiness(Session& session, Snapshot snapshot, const std::string& 
   return snapshot;
 }
 
-// Adds the member "partitions" of the cluster, if there is one.
+// Adds the members "partitions" and "unchangedMs" of the cluster, if there is one.
 Snapshot with_partitions(Session& session, Snapshot snapshot) {
   if (!snapshot.object) return snapshot;
   const Snapshot cluster = get_object(session, "/v1/cluster");
   if (cluster.failure && cluster.failure->code != "not-clustered") return cluster;
-  if (const Json* partitions = cluster.object ? cluster.object->find("partitions") : nullptr)
-    (*snapshot.object)["partitions"] = *partitions;
+  for (const char* const name : {"partitions", "unchangedMs"})
+    if (const Json* member = cluster.object ? cluster.object->find(name) : nullptr)
+      (*snapshot.object)[name] = *member;
   return snapshot;
 }
 
@@ -220,10 +221,6 @@ class WaitLoop {
       std::string error;
       wanted_.push_back(*Condition::parse(words.front(), words, error));
     }
-    // Partitions move in several steps, so "settled" must hold for a while.
-    stable_ = o_.stable;
-    for (const std::string& text : o_.wanted)
-      if (text == "settled" && stable_.count() == 0) stable_ = milliseconds(3'000);
     return std::nullopt;
   }
 
@@ -261,7 +258,7 @@ class WaitLoop {
         const bool met = is_met(object);
         if (!met) met_since.reset();
         if (met && !met_since) met_since = Clock::now();
-        if (met && Clock::now() - *met_since >= stable_) {
+        if (met && is_stable(object, Clock::now() - *met_since)) {
           status.clear();
           return done(seconds());
         }
@@ -369,6 +366,16 @@ class WaitLoop {
                   : std::all_of(wanted_.begin(), wanted_.end(), met);
   }
 
+  // Partitions move in several steps, so without --stable, "settled" needs a cluster that has not
+  // changed for a while. A node that runs alone reports no such time.
+  bool is_stable(const Json* object, Clock::duration met_for) const {
+    constexpr std::uint64_t kSettledMs = 3'000;
+    if (o_.stable.count() != 0 || object == nullptr ||
+        std::ranges::count(o_.wanted, "settled") == 0)
+      return met_for >= o_.stable;
+    return object->count("unchangedMs").value_or(kSettledMs) >= kSettledMs;
+  }
+
   int done(double seconds) {
     std::string text;
     for (const Condition& condition : wanted_)
@@ -387,7 +394,6 @@ class WaitLoop {
   const WaitOptions& o_;
   std::string path_;
   std::vector<Condition> wanted_, fatal_, lasting_;
-  milliseconds stable_{0};
   std::set<std::string> subjects_;
   bool has_existed_ = false;
   bool is_name_known_ = false;

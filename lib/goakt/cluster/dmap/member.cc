@@ -173,6 +173,8 @@ class Member::Impl {
   std::uint64_t table_source_ = 0;
   // The number that the coordinator has given to that table, or 0.
   std::uint64_t table_sequence_ = 0;
+  // When the routing table has last changed.
+  TimePoint epoch_began_{};
   TimePoint next_fetch_{};
   // The next partition whose expired entries are removed.
   std::size_t next_expiry_ = 0;
@@ -497,6 +499,7 @@ std::optional<RoutingTable> Member::Impl::table_of(const Reply& list) const {
 }
 
 void Member::Impl::install(RoutingTable table, std::uint64_t signature) {
+  if (signature != core_.signature) epoch_began_ = core_.clock.now();
   core_.install(std::move(table), signature);
   table_source_ = core_.coordinator().id;
   // The coordinator may have begun another epoch with a table that was used before.
@@ -577,6 +580,7 @@ MapStatus Member::Impl::status() const {
   status.other_partitions = other_partitions_;
   status.required_copies = std::max(core_.config.read_quorum, core_.config.write_quorum);
   if (!core_.is_ready()) return status;
+  status.epoch_age = core_.clock.now() - epoch_began_;
   const auto names = [](const std::vector<MemberRecord>& members) {
     std::vector<std::string> result;
     for (auto member = members.rbegin(); member != members.rend(); ++member)

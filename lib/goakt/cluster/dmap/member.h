@@ -39,6 +39,8 @@ struct MapStatus {
   std::string coordinator;
   // The signature of the routing table.
   std::uint64_t epoch = 0;
+  // For how long this member has had that table.
+  Duration epoch_age{};
   std::vector<PartitionStatus> partitions;
   // The number of partitions of a routing table that this member has rejected, because it is
   // configured with another one. 0: none.

@@ -1,4 +1,5 @@
 #include "goakt/base/formats/percent_encoding.h"
+#include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/cluster/members/io/authority.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/io/roster.h"
@@ -15,6 +16,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <functional>
 #include <string>
 #include <utility>
@@ -25,6 +27,17 @@ namespace goakt::admin {
 namespace {
 
 using cluster::Liveness;
+
+// Returns the time since this member has seen the state of a member, or the owner of a partition,
+// change.
+Duration time_unchanged(const operations::LocalNode& node, const operations::Cluster& joined) {
+  const WallTime now = SystemClock::instance().wall();
+  const auto map = need_map(node);
+  Duration unchanged = map ? (*map)->status().epoch_age : kLongestTimespan;
+  for (const cluster::Member& member : joined.roster.members())
+    unchanged = std::min<Duration>(unchanged, now - member.gossip.since);
+  return std::max(unchanged, Duration::zero());
+}
 
 HandlerResult get_cluster(const operations::LocalNode& node, const operations::Health& health,
                           const Request&, const operations::Cluster& joined) {
@@ -54,6 +67,7 @@ HandlerResult get_cluster(const operations::LocalNode& node, const operations::H
   if (joined.lease != nullptr) json.set("storeLease", store_lease_json(*joined.lease));
   add_datacenter(json, node);
   if (const auto map = need_map(node)) json.set("partitions", partition_counts(**map, node.id()));
+  json.set("unchangedMs", time_unchanged(node, joined) / std::chrono::milliseconds(1));
   return json_response(json);
 }
 
