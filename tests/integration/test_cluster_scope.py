@@ -166,6 +166,9 @@ def test_the_nodes_of_a_dev_cluster_are_found_and_drain_each_other(folder):
             network.callback(process.kill)
             eventually("its socket", (folder / "goaktd" / f"admin-dev-{number}.sock").exists)
             ctl("wait", f"node/n{number}", "--for", "ready")
+        # The first has not waited for its absent seeds, and the second has found it.
+        assert [(folder / f"{number}.log").read_text().count("continues alone") for number in (1, 2)] == [1, 0]
+        assert "waiting for other members" not in (folder / "1.log").read_text()
         ctl("spawn", "sum", "--kind", "demo.counter", "--node", "n2")
         ctl("drain", "n2", "-y")
         assert ctl("ls", "--jq", ".items[].node") == "n1\n"

@@ -88,6 +88,8 @@ struct NodeOptions {
   // Called if the actor system stops without stop(), after Health::has_failed() has become true.
   // Runs on a thread of the runtime and must not block.
   std::function<void()> on_failure = {};
+  // See cluster::MembershipOptions.
+  bool has_mutual_seeds = false;
   // Called when an operator has made the node leave its cluster, so that the program calls stop().
   // Must not block.
   std::function<void()> on_leave = {};

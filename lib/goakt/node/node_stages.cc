@@ -260,6 +260,7 @@ Status Node::open_membership() {
                                      .control = control_->executor(),
                                      .log = options_.log.named("cluster"),
                                      .keep_waiting = keep_waiting_};
+  options.has_mutual_seeds = options_.has_mutual_seeds;
   const bool may_start_alone = !config::is_auto(settings, config::kClusterMinimumPeersQuorum) &&
                                settings.get(config::kClusterMinimumPeersQuorum) == 1;
   if (relies_on_majority(settings, options.node) && !may_start_alone)

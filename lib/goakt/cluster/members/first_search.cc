@@ -18,7 +18,8 @@ bool FirstSearch::is_over(TimePoint now, const JoinPolicy& seeds, Findings findi
   if (deadline_ && *deadline_ <= now) return true;
   // With other members present, one attempt is enough: a seed that responds introduces all others.
   return !expects_seeds_ &&
-         seeds.has_tried_all(findings.has_peers ? 1 : JoinPolicy::kQuickAttempts);
+         seeds.has_tried_all(findings.has_peers || has_mutual_seeds_ ? 1
+                                                                     : JoinPolicy::kQuickAttempts);
 }
 
 void FirstSearch::end() {

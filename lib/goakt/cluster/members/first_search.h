@@ -24,7 +24,9 @@ class GOAKT_INTERNAL_API FirstSearch {
   };
 
   // With `expects_seeds`, the discovery has not reported the seeds yet.
-  explicit FirstSearch(bool expects_seeds) : expects_seeds_(expects_seeds) {}
+  // For `has_mutual_seeds`, see MembershipOptions.
+  explicit FirstSearch(bool expects_seeds, bool has_mutual_seeds = false)
+      : expects_seeds_(expects_seeds), has_mutual_seeds_(has_mutual_seeds) {}
 
   void on_seeds() { expects_seeds_ = false; }
 
@@ -43,6 +45,7 @@ class GOAKT_INTERNAL_API FirstSearch {
 
  private:
   bool expects_seeds_;
+  bool has_mutual_seeds_;
   // Set while other nodes are present. No seed or provider is awaited beyond it.
   std::optional<TimePoint> deadline_;
   bool has_ended_ = false;

@@ -62,6 +62,14 @@ std::filesystem::path dev_directory(const std::string& name) {
          ("goaktd-" + std::to_string(::geteuid()) + "-" + name);
 }
 
+std::vector<std::string> dev_seeds() {
+  const auto port = config::Settings().get(config::kClusterDiscoveryPort);
+  std::vector<std::string> seeds;
+  for (int member = 1; member <= kDevSeeds; ++member)
+    seeds.push_back("127.0.0.1:" + dev_port(port, member));
+  return seeds;
+}
+
 // Adds the settings of a cluster member for --dev: trust in the other members on this machine, a
 // database for all of them, ports of its own and, unless the command line names others or a
 // PostgreSQL database, the first members as seeds.
@@ -80,10 +88,8 @@ void add_dev_cluster(int number, CommandLine& line) {
       has_flag("state.postgres.url") || !variable("GOAKTD_STATE_POSTGRES_URL").empty();
   // Only the members of a map find each other in the database by default.
   if (has_flag("discovery.static.hosts") || (has_url && !has_flag("cluster.store"))) return;
-  for (int member = 1; member <= kDevSeeds; ++member)
-    line.presets.emplace_back(
-        "discovery.static.hosts",
-        "127.0.0.1:" + dev_port(defaults.get(config::kClusterDiscoveryPort), member));
+  for (const std::string& seed : dev_seeds())
+    line.presets.emplace_back("discovery.static.hosts", seed);
 }
 
 // Adds the settings of --dev N: a name, addresses and directories that no other node on this
@@ -468,6 +474,15 @@ config::Sources sources_of(const CommandLine& line, const Kinds& kinds, admin::C
 std::string variable(const char* name) {
   const char* const text = std::getenv(name);
   return text == nullptr ? std::string() : std::string(text);
+}
+
+bool is_dev_seed(const CommandLine& line, const config::Settings& settings) {
+  const std::vector<std::string> seeds = dev_seeds();
+  const std::string own = settings.get(config::kRemotingBind) + ":" +
+                          std::to_string(settings.get(config::kClusterDiscoveryPort));
+  return line.is_dev && settings.is_default(config::kDiscoveryProviders) &&
+         settings.get(config::kDiscoveryStaticHosts) == seeds &&
+         std::ranges::count(seeds, own) != 0;
 }
 
 }  // namespace goakt::daemon

@@ -55,4 +55,7 @@ config::Sources sources_of(const CommandLine& line, const Kinds& kinds,
 // Returns the value of an environment variable, or "" if it is not set.
 std::string variable(const char* name);
 
+// Returns true if the node is one of the seeds that --dev gives to all members, and has no others.
+bool is_dev_seed(const CommandLine& line, const config::Settings& settings);
+
 }  // namespace goakt::daemon

@@ -329,6 +329,7 @@ int host_node(const CommandLine& line, const config::Settings& settings, Kinds k
   options.on_waiting = [&manager](const std::string& awaited) {
     manager.starting("waiting for " + errors::in_one_line(awaited), std::chrono::minutes(5));
   };
+  options.has_mutual_seeds = is_dev_seed(line, settings);
   set_reload_hooks(options, log, manager);
   auto node = node::Node::create(settings, std::move(kinds), std::move(options));
   if (!node) {

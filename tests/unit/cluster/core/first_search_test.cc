@@ -24,6 +24,17 @@ TEST_CASE("a node without seeds searches until the discovery has reported") {
   CHECK_FALSE(search.is_over(kStart, seeds, {}));
 }
 
+TEST_CASE("a lone node tries an absent seed only once if that seed would find it") {
+  JoinPolicy seeds({"absent"}, 1);
+  FirstSearch mutual(/*expects_seeds=*/false, /*has_mutual_seeds=*/true);
+  FirstSearch other(/*expects_seeds=*/false);
+  REQUIRE(seeds.take_due(kStart).size() == 1);
+  CHECK_FALSE(mutual.is_over(kStart, seeds, {}));
+  seeds.contacted(kStart, "absent", /*responded=*/false);
+  CHECK(mutual.is_over(kStart, seeds, {}));
+  CHECK_FALSE(other.is_over(kStart, seeds, {}));
+}
+
 TEST_CASE("a node that has found others waits only briefly for a silent seed") {
   const JoinPolicy seeds({"silent"}, 1);
   FirstSearch search(/*expects_seeds=*/false);

@@ -132,7 +132,8 @@ class Membership::Impl {
   explicit Impl(MembershipOptions options)
       : options_(std::move(options)),
         id_(options_.node.peers_address()),
-        search_(texts_of(options_.seeds), options_.expects_seeds, options_.log) {}
+        search_(texts_of(options_.seeds),
+                FirstSearch(options_.expects_seeds, options_.has_mutual_seeds), options_.log) {}
 
   ~Impl() { stop(); }
 

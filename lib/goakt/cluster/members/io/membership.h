@@ -72,6 +72,9 @@ struct MembershipOptions {
   std::optional<net::Endpoint> bind = std::nullopt;
   // The seeds are still being searched for: join() waits until set_seeds() is called.
   bool expects_seeds = false;
+  // All seeds are on loopback, and have this node as a seed. A node listens before it contacts its
+  // seeds, so one that is absent now will find this node, and need not be awaited.
+  bool has_mutual_seeds = false;
   // The first search for other members does not end before Membership::permit_start().
   bool needs_permission = false;
   // If set, the first search does not end while missing_majority() objects. join() calls it to

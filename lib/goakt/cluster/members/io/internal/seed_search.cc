@@ -8,8 +8,8 @@
 
 namespace goakt::cluster {
 
-SeedSearch::SeedSearch(const std::vector<std::string>& seeds, bool expects_seeds, Logger log)
-    : log_(std::move(log)), policy_(seeds, Rng::entropy()), first_search_(expects_seeds) {}
+SeedSearch::SeedSearch(const std::vector<std::string>& seeds, FirstSearch first_search, Logger log)
+    : log_(std::move(log)), policy_(seeds, Rng::entropy()), first_search_(first_search) {}
 
 void SeedSearch::start(Contact contact, std::function<void()> on_first_search_ended) {
   thread_.repeat(std::bind_front(&SeedSearch::step, this, std::move(contact),

@@ -38,8 +38,8 @@ class SeedSearch {
   using Contact =
       std::function<void(const std::string& address, std::function<void(const Status&)> done)>;
 
-  // With `expects_seeds`, the first search lasts at least until set_seeds() is called.
-  SeedSearch(const std::vector<std::string>& seeds, bool expects_seeds, Logger log);
+  // If it expects seeds, the first search lasts at least until set_seeds() is called.
+  SeedSearch(const std::vector<std::string>& seeds, FirstSearch first_search, Logger log);
 
   // Calls `on_first_search_ended` at most once, on the thread of the search.
   void start(Contact contact, std::function<void()> on_first_search_ended);
