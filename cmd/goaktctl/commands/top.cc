@@ -98,8 +98,10 @@ Schema top_schema(const TopOptions& o) {
 
 int print_top(Session& session, const TopOptions& o) {
   int exit = Exit::ok;
-  const auto top =
-      fetch_top(session, o, std::min(o.interval, std::chrono::milliseconds(1'000)), exit);
+  // A rate that is only shown needs no longer sample than that of `get`.
+  const bool sorts_by_rate = o.by == "rate" || o.by == "latency";
+  const std::chrono::milliseconds window(sorts_by_rate ? 1'000 : 200);
+  const auto top = fetch_top(session, o, std::min(o.interval, window), exit);
   if (!top) return exit;
   if (o.by == "work" && session.out().is_table() && session.out().options().headers)
     session.out().raw(top->work + "\n");

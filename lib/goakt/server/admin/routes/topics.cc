@@ -6,23 +6,33 @@
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/routes/routes.h"
 #include "goakt/server/common/gateway/message_body.h"
+#include "goakt/server/common/gateway/state_store.h"
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace goakt::admin {
 
 namespace {
 
-HandlerResult list_topics(const operations::LocalNode& node) {
-  Json items = Json::array();
-  for (const TopicInfo& topic : node.system().topics()) {
+HandlerResult list_topics(const Request& request, const operations::LocalNode& node) {
+  const auto page = IdPage::of(request);
+  if (!page) return problem(page.error());
+  std::vector<TopicInfo> topics = node.system().topics();
+  std::erase_if(topics, [&](const TopicInfo& topic) { return topic.name <= page->after; });
+  std::ranges::sort(topics, {}, &TopicInfo::name);
+  const bool has_more = request.has_query("limit") && topics.size() > page->limit;
+  if (has_more) topics.resize(page->limit);
+  std::vector<Json> items;
+  for (const TopicInfo& topic : topics) {
     Json json;
     json.set("name", topic.name).set("subscribers", topic.subscribers).set("node", node.name());
     items.push_back(std::move(json));
   }
-  return json_response(list_json(std::move(items)));
+  return IdPage::respond(std::move(items), has_more ? topics.back().name : "");
 }
 
 HandlerResult get_topic(const Request& request, const operations::LocalNode& node) {
@@ -91,7 +101,7 @@ HandlerResult tail_topic(const Request& request, const operations::LocalNode& no
 void add_topic_routes(Router& router, const operations::LocalNode& node,
                       const schema::CurrentTypes& types, StreamPump& pump) {
   router.add("GET", "/v1/topics", Role::viewer,
-             [&node](const Request&) { return list_topics(node); });
+             [&node](const Request& request) { return list_topics(request, node); });
   router.add("GET", "/v1/topics/{topic}", Role::viewer,
              [&node](const Request& request) { return get_topic(request, node); });
   router.change(
