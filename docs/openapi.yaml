@@ -1294,7 +1294,7 @@ components:
         certain: {type: boolean, description: "false for unknown, respawn and deadLetters"}
         count: {type: integer, minimum: 1, description: "of actors, grains or dead letters"}
         summary: {type: string, description: a phrase for people}
-        items: {type: array, description: "up to 100 paths of actors, or kinds of grains", items: {type: object, required: [name, count], properties: {name: {type: string}, count: {type: integer, minimum: 1}, reason: {type: string}}}}
+        items: {type: array, description: "paths of actors, or kinds of grains: up to 10,000 in a plan, and 100 in a result", items: {type: object, required: [name, count], properties: {name: {type: string}, count: {type: integer, minimum: 1}, reason: {type: string}}}}
     Accepted: {type: object, required: [accepted], properties: {accepted: {type: integer}, committed: {const: true, description: the handler has ended and its changes are committed}}}
     ReplyElement: {anyOf: [{type: object, required: [type], properties: {type: {type: string}, message: {}, raw: {type: string, contentEncoding: base64}}}, {$ref: "#/components/schemas/StreamEnd"}]}
     Reply: {type: object, required: [type, nanos], properties: {type: {type: string}, message: {description: "{\"@type\", \"@raw\"} if the reply has no JSON form"}, raw: {type: string, contentEncoding: base64}, nanos: {type: integer, minimum: 0}}}

@@ -1,8 +1,7 @@
 #include "goakt/cluster/placement/loss_report.h"
 
-#include <algorithm>
 #include <array>
-#include <span>
+#include <iterator>
 #include <utility>
 
 namespace goakt::cluster {
@@ -42,13 +41,13 @@ void LossReport::add(const Item& item) {
   group.count += item.count;
   if (item.name.empty()) return;
   // The items are the first by name, so that the report does not depend on the order of the moves.
-  const auto next = std::ranges::lower_bound(group.items, item.name, {}, &Item::name);
+  const auto next = group.items.lower_bound(item.name);
   // The grains of one kind may be added in several steps.
-  if (item.kind == Kind::grains && next != group.items.end() && next->name == item.name)
-    next->count += item.count;
+  if (item.kind == Kind::grains && next != group.items.end() && next->first == item.name)
+    next->second.count += item.count;
   else
-    group.items.insert(next, item);
-  if (group.items.size() > kMaxItems) group.items.pop_back();
+    group.items.emplace_hint(next, item.name, item);
+  if (group.items.size() > kMaxItems) group.items.erase(std::prev(group.items.end()));
 }
 
 void LossReport::add(const Loss& loss) {
@@ -64,17 +63,18 @@ std::string LossReport::summary_of(Kind kind, const Group& group) {
   const LossWords& words = words_of(kind);
   std::string text = words.before + std::to_string(group.count) + " " +
                      (group.count == 1 ? words.singular : words.plural);
-  const auto named = std::span(group.items).first(std::min(group.items.size(), kMaxNamed));
-  if (named.empty()) return text;
+  if (group.items.empty()) return text;
+  const Item& first = group.items.begin()->second;
   std::uint64_t others = group.count;
-  for (const Item& item : named) {
-    text += &item == &named.front() ? ": " : ", ";
+  std::size_t named = 0;
+  for (const auto& [name, item] : group.items) {
+    if (named == kMaxNamed) break;
+    text += named++ == 0 ? ": " : ", ";
     if (kind == Kind::grains) text += std::to_string(item.count) + " of ";
-    text += item.name;
+    text += name;
     others -= item.count;
   }
   if (others != 0) text += " and " + std::to_string(others) + " more";
-  const Item& first = named.front();
   if (first.reason.empty()) return text;
   return text + " (" + (group.count == 1 ? "" : first.name + ": ") + first.reason + ")";
 }
@@ -93,13 +93,14 @@ Status LossReport::check_lossless() const {
               (is_certain ? "it would lose " : "it may lose ") + describe());
 }
 
-Json LossReport::to_json() const {
+Json LossReport::to_json(std::size_t max_items) const {
   Json all = Json::array();
   for (const auto& [kind, group] : groups_) {
     Json items = Json::array();
-    for (const Item& item : group.items) {
+    for (const auto& [name, item] : group.items) {
+      if (items.items().size() == max_items) break;
       Json one;
-      one.set("name", item.name).set("count", item.count);
+      one.set("name", name).set("count", item.count);
       if (!item.reason.empty()) one.set("reason", item.reason);
       items.push_back(std::move(one));
     }

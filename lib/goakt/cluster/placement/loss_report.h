@@ -44,8 +44,10 @@ class GOAKT_INTERNAL_API LossReport {
     std::uint64_t count = 1;
   };
 
-  // For each kind. Further items are only counted.
-  static constexpr std::size_t kMaxItems = 100;
+  // For each kind. Further items are only counted. A result has fewer, because the history stores
+  // it.
+  static constexpr std::size_t kMaxItems = 10'000;
+  static constexpr std::size_t kMaxResultItems = 100;
 
   void add(const Item& item);
   void add(const Loss& loss);
@@ -64,12 +66,12 @@ class GOAKT_INTERNAL_API LossReport {
   // joined by semicolons.
   std::string describe() const;
   // Returns an array of the schema Loss in docs/openapi.yaml.
-  Json to_json() const;
+  Json to_json(std::size_t max_items = kMaxResultItems) const;
 
  private:
   struct Group {
     std::uint64_t count = 0;
-    std::vector<Item> items = {};
+    std::multimap<std::string, Item> items = {};  // by name
   };
 
   static std::string summary_of(Kind kind, const Group& group);

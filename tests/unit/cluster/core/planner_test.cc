@@ -307,7 +307,9 @@ TEST_CASE("a report counts all losses, and lists only the first by name") {
   CHECK(losses.describe() == "the state of 1000 actors: a0, a1, a10 and 997 more");
   const Json json = losses.to_json();
   REQUIRE(json.items().size() == 1);
-  CHECK(json.items()[0].items("items").size() == LossReport::kMaxItems);
+  CHECK(json.items()[0].items("items").size() == LossReport::kMaxResultItems);
+  const Json all = losses.to_json(LossReport::kMaxItems);
+  CHECK(all.items()[0].items("items").size() == 1000);
 }
 
 }  // namespace planner_test

@@ -133,7 +133,8 @@ void describe_plan(const cluster::Plan& plan, const operations::LocalNode& node,
   }
   const std::size_t truncated = total - actors.items().size();
   change.detail.emplace().set("moves", std::move(actors)).set("movesTruncated", truncated);
-  change.detail->set("descendants", plan.descendants).set("losses", plan.losses.to_json());
+  change.detail->set("descendants", plan.descendants);
+  change.detail->set("losses", plan.losses.to_json(cluster::LossReport::kMaxItems));
   if (moving_grains + deactivated != 0) change.detail->set("grains", moving_grains + deactivated);
   if (!plan.warnings.empty()) change.detail->set("warnings", plan.warnings);
 }
