@@ -158,7 +158,12 @@ Prepared set_policy(const operations::LocalNode& node, telemetry::EventLog& even
   const std::string kind = names::normalize_type(request.param("kind"));
   const bool is_forced = fields.flag("force").value_or(false);
   PolicyPatch patch = read_policy_patch(request, fields);
+  const auto current = maintenance.rules().read();
+  if (!current) return problem(current.error());
+  const PlacementPolicy* const applied = current->policy_of(kind);
   for (std::string& excluded : patch.values.exclude) {
+    // A list is replaced as a whole, so it must be able to keep a member that is away.
+    if (applied != nullptr && std::ranges::count(applied->exclude, excluded) != 0) continue;
     const auto id = present_member_id(excluded, node);
     if (id)
       excluded = node.name_of(*id);
