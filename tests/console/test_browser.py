@@ -121,7 +121,7 @@ def test_the_page_survives_its_node_and_its_token(folder, page, port, closed_fla
         enter_token(page, "wrong")
         page.shows("does not accept this token")
         enter_token(page, TOKEN)
-        page.shows("No actor matches")
+        page.shows("No actor is running")
         assert page.driver.execute_script("return [localStorage.length, sessionStorage.length, document.cookie]") == [0, 0, ""]
     page.shows("The node does not respond")
 

@@ -4,7 +4,7 @@ import pytest
 from support import build, projections
 from support.admin import create_actor, request
 from support.cluster import CRASH_DETECTION, Cluster
-from support.console import ADMIN_TOKEN, DIALOG, NAVIGATION, change, confirm, navigate, row_of, sign_in
+from support.console import ADMIN_TOKEN, DIALOG, NAVIGATION, card, change, confirm, navigate, row_of, sign_in
 from support.node import Node
 from support.waiting import eventually
 
@@ -19,10 +19,6 @@ def node(folder, port, flags):
     cluster = Cluster(folder, 1, *flags, *plugins, "--trips.service=http://127.0.0.1:1", "--remoting.insecure=true", "--state.timeout=60s")
     with cluster.start(0, f"--admin.listen=127.0.0.1:{port}") as started:
         yield started.ready()
-
-
-def card(title):
-    return f"//section[@aria-label='{title}']"
 
 
 def ask(node, grain, message_type, /, **fields):

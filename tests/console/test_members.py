@@ -46,7 +46,7 @@ def visit_a_member(page, node, name):
 
     page.click("Log")
     page.type("//input[@aria-label='Text in the line']", "/ping")
-    page.shows("No line matches")
+    page.shows("Nothing matches the filter")
     change(node, "/v1/nodes/self/ping", {})
     page.shows('path="/v1/nodes/self/ping"', "//section[@aria-label='Log']//table")
 

@@ -5,7 +5,7 @@ import re
 from support import build
 from support.admin import create_actor, request
 from support.cluster import CRASH_DETECTION, NO_SPREAD, Cluster, three_nodes
-from support.console import DIALOG, NAVIGATION, change, confirm, navigate, row_of, sign_in
+from support.console import DIALOG, NAVIGATION, card, change, confirm, navigate, plan_shows, row_of, sign_in
 from support.node import Node
 from support.waiting import eventually
 
@@ -25,10 +25,6 @@ def nodes_in_zones(folder, port, *flags):
         yield nodes
 
 
-def card(title):
-    return f"//section[@aria-label='{title}']"
-
-
 def rules(node):
     def read():
         status, document = request(node, "GET", "/v1/placement")
@@ -38,11 +34,6 @@ def rules(node):
 
 def node_of(node, actor):
     return request(node, "GET", f"/v1/actors/{actor}")[1].get("node")
-
-
-def plan_shows(page, text, within=DIALOG):
-    """On a busy machine, the dry run may time out."""
-    page.eventually(f"the plan shows {text}", lambda: not page.try_click("Check again", DIALOG) and text in page.text(within))
 
 
 def exclude_a_zone_and_rebalance(page, node):

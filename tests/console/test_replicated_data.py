@@ -1,18 +1,10 @@
 """Replicated data in the web console, in Chromium: scripts/test console. The screenshots are in BUILD/screenshots."""
-from support import build
 from support.cluster import Cluster
-from support.console import ADMIN_TOKEN, DIALOG, confirm, navigate, row_of, sign_in
+from support.console import ADMIN_TOKEN, DIALOG, confirm, navigate, photograph, row_of, sign_in
 from support.copies import converge, plugin_flag
 from support.replicas import Replica
 
 COPIES, VALUE = (f"//section[@aria-label='{title}']" for title in ("Copies", "Value"))
-
-
-def photograph(page, title):
-    (build.folder / "screenshots").mkdir(exist_ok=True)
-    for width in (390, 1280):
-        page.driver.set_window_size(width, 900)
-        page.driver.save_screenshot(str(build.folder / f"screenshots/data-{title}-{width}.png"))
 
 
 def test_a_viewer_compares_the_copies_of_a_key_and_an_admin_reads_and_deletes_it(folder, page, port, flags):
@@ -29,7 +21,7 @@ def test_a_viewer_compares_the_copies_of_a_key_and_an_admin_reads_and_deletes_it
         navigate(page, "Data", "Replicated data")
         page.shows("set", row_of("lobby"))
         page.shows("counter-visits")
-        photograph(page, "keys")
+        photograph(page, "data-keys")
         page.type("//input[@aria-label='Key begins with']", "set-on")
         page.eventually("the filtered list", lambda: page.has(row_of("lobby")) and not page.has(row_of("visits")))
         page.click("set-online", "//main")
@@ -42,7 +34,7 @@ def test_a_viewer_compares_the_copies_of_a_key_and_an_admin_reads_and_deletes_it
         page.click("set-online", "//main")
         page.shows('"<b>grace</b>"', VALUE)
         page.shows("The copies are equal", COPIES)
-        photograph(page, "key")
+        photograph(page, "data-key")
         page.click("Delete", "//main")
         page.shows("goaktctl data delete set-online", DIALOG)
         confirm(page, "Delete", "Done")

@@ -1,6 +1,7 @@
 """Steps that the tests of the web console share. `page` is a Browser."""
 import re
 
+from support import build
 from support.admin import post
 from support.cluster import CRASH_DETECTION
 from support.waiting import eventually
@@ -29,6 +30,29 @@ def navigate(page, *titles):
         page.click(title, NAVIGATION)
 
 
+def visit(page, route):
+    """Opens a route without loading the page, which would end the session."""
+    page.driver.execute_script("location.hash = arguments[0]", f"#/{route}")
+
+
+def on_load(page, script):
+    page.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": script})
+
+
+def photograph(page, title):
+    """Saves screenshots in BUILD/screenshots, and checks that the page is no wider than a phone."""
+    (build.folder / "screenshots").mkdir(exist_ok=True)
+    for width in (390, 1280):
+        page.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {"width": width, "height": 1200, "deviceScaleFactor": 1, "mobile": False})
+        page.driver.save_screenshot(str(build.folder / f"screenshots/{title}-{width}.png"))
+        assert page.driver.execute_script("return document.documentElement.scrollWidth") <= width, title
+
+
+def plan_shows(page, text, within=DIALOG):
+    """On a busy machine, the dry run may time out."""
+    page.eventually(f"the plan shows {text}", lambda: not page.try_click("Check again", DIALOG) and text in page.text(within))
+
+
 def confirm(page, verb, outcome):
     """Confirms the open dialog until it shows the pattern `outcome`, closes it, and returns the match.
 
@@ -50,6 +74,10 @@ def confirm(page, verb, outcome):
 
 def change(node, path, body):
     eventually(f"POST {path} succeeds", lambda: post(node, path, body)[0] < 300)
+
+
+def card(title):
+    return f"//section[@aria-label='{title}']"
 
 
 def row_of(text):

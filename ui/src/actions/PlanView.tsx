@@ -6,11 +6,10 @@ import { count } from "../text/format";
 import { Losses } from "./Losses";
 import { LostSchedules } from "./LostSchedules";
 
-const MAX_MOVES = 8;
+const MOVES_PER_PAGE = 8;
 
 function Moves({ detail }: { detail?: PlannedMoves }) {
   const { moves = [], movesTruncated = 0 } = detail ?? {};
-  const hidden = Math.max(moves.length - MAX_MOVES, 0) + movesTruncated;
   return (
     <>
       {detail?.warnings?.map((warning) => (
@@ -20,7 +19,8 @@ function Moves({ detail }: { detail?: PlannedMoves }) {
       <LostSchedules of={detail} />
       {moves.length > 0 && (
         <Table
-          rows={moves.slice(0, MAX_MOVES)}
+          rows={moves}
+          pageSize={MOVES_PER_PAGE}
           rowKey={({ name, from, to }) => [name, from, to].join()}
           empty=""
           columns={[
@@ -31,7 +31,9 @@ function Moves({ detail }: { detail?: PlannedMoves }) {
           ]}
         />
       )}
-      {hidden > 0 && <p class="muted">And {count(hidden)} more.</p>}
+      {movesTruncated > 0 && (
+        <p class="muted">The node has counted {count(movesTruncated)} more without their names.</p>
+      )}
     </>
   );
 }

@@ -1,21 +1,25 @@
-import { useState } from "preact/hooks";
-import type { PlacementRule, Policy } from "../api/types";
+import { useMemo, useState } from "preact/hooks";
+import type { List, PlacementRule, Policy } from "../api/types";
 import { Checkbox } from "../components/Checkbox";
 import { Field } from "../components/Field";
+import { Notice, ProblemNotice } from "../components/Notice";
 import { useCluster } from "../state/cluster";
+import { usePoll } from "../state/poll";
 import { Confirm } from "./Confirm";
 import { KindField } from "./KindField";
-import { ALL_KINDS, changePolicy } from "./placement";
+import { ALL_KINDS, changePolicy, NO_POLICY, policyOf } from "./placement";
 
 const STRATEGIES = ["default", "rr", "random", "local", "least-load", "weighted", "hash"];
-const NO_POLICY: Policy = { strategy: "default" };
+
+/** One action of the user. It is replayed on the current policy, and so keeps what others have changed. */
+type Edit = (policy: Policy) => Partial<Policy>;
 
 interface ChoicesProps {
   label: string;
   /** Those that members have now. The policy may name others. */
   known: string[];
   value?: string[];
-  onChange: (value: string[]) => void;
+  onChange: (name: string, isChosen: boolean) => void;
 }
 
 function Choices({ label, known, value = [], onChange }: ChoicesProps) {
@@ -30,9 +34,7 @@ function Choices({ label, known, value = [], onChange }: ChoicesProps) {
           <Checkbox
             key={name}
             checked={value.includes(name)}
-            onChange={() =>
-              onChange(value.includes(name) ? value.filter((one) => one !== name) : [...value, name])
-            }
+            onChange={(isChosen) => onChange(name, isChosen)}
           >
             {name}
           </Checkbox>
@@ -43,15 +45,30 @@ function Choices({ label, known, value = [], onChange }: ChoicesProps) {
 }
 
 /** Changes the policy of `scope`. Without that, the user chooses the kind. */
-export function PolicyDialog({ policies, scope }: { policies: PlacementRule[]; scope?: string }) {
+export function PolicyDialog({ scope }: { scope?: string }) {
   const [chosen, setChosen] = useState("");
-  const [edits, setEdits] = useState<Partial<Policy>>({});
+  const [edits, setEdits] = useState<Edit[]>([]);
+  const rules = usePoll((get) => get<List<PlacementRule>>("/v1/placement"), []);
   const members = useCluster().members.data ?? [];
   const zones = members.flatMap(({ nodeZone }) => nodeZone ?? []);
   const kind = scope ?? (chosen.toLowerCase() || ALL_KINDS);
-  const before = policies.find((one) => one.scope === kind) ?? NO_POLICY;
-  const policy = { ...before, ...edits };
-  const edit = (more: Partial<Policy>) => setEdits({ ...edits, ...more });
+  // A new policy replaces the default entirely, so it begins as a copy.
+  const applied = rules.data && policyOf(rules.data.items, kind);
+  const own = applied?.scope === kind ? applied : undefined;
+  const before = applied ?? NO_POLICY;
+  const firstVersion = useMemo(() => applied?.version, [kind, rules.data === undefined]);
+  const policy = edits.reduce<Policy>((edited, edit) => ({ ...edited, ...edit(edited) }), before);
+  const edit = (more: Partial<Policy>) => setEdits((earlier) => [...earlier, () => more]);
+  const notice = (
+    <>
+      {rules.problem && <ProblemNotice problem={rules.problem} />}
+      {applied?.version !== firstVersion && (
+        <Notice tone="warning" title="The policy has changed since you opened it.">
+          The form now shows the current policy with your edits.
+        </Notice>
+      )}
+    </>
+  );
   const choices = (
     field: "exclude" | "preferNodeZones" | "excludeNodeZones",
     label: string,
@@ -62,11 +79,23 @@ export function PolicyDialog({ policies, scope }: { policies: PlacementRule[]; s
       label={label}
       known={known}
       value={policy[field]}
-      onChange={(value) => edit({ [field]: value })}
+      onChange={(name, isChosen) =>
+        setEdits((earlier) => [
+          ...earlier,
+          ({ [field]: names = [] }) => ({
+            [field]: isChosen ? [...new Set([...names, name])] : names.filter((one) => one !== name),
+          }),
+        ])
+      }
     />
   );
   return (
-    <Confirm verb="Set" subject={`the policy ${kind}`} change={changePolicy(kind, before, policy)}>
+    <Confirm
+      verb="Set"
+      subject={`the policy ${kind}`}
+      change={rules.data && edits.length > 0 ? changePolicy(kind, own, policy) : undefined}
+      notice={notice}
+    >
       {!scope && <KindField all="All kinds without a policy" value={chosen} onChange={setChosen} />}
       <Field label="Strategy">
         <select value={policy.strategy} onChange={(event) => edit({ strategy: event.currentTarget.value })}>

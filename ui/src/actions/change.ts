@@ -1,6 +1,7 @@
 import { splitGrainId, type Target } from "../api/address";
 import { path, type Query } from "../api/url";
 import type { DeadLetter, Member, Operation, Schedule } from "../api/types";
+import { jsonText } from "../text/json";
 import { flag, switchFlag, type Words } from "../text/shell";
 
 /** A request that supports dry runs, and the command that does the same. */
@@ -12,12 +13,16 @@ export interface Change {
   body?: object;
   /** For a message whose receiver is not a durable grain. */
   refusesKey?: boolean;
+  /** That the subject must still have. */
+  version?: number;
   command: Words;
 }
 
 /** The options of its request. */
-export const optionsOf = ({ method, query, body = {}, refusesKey }: Change) =>
-  method === "DELETE" ? { method, query } : { method: method ?? ("POST" as const), query, body, refusesKey };
+export const optionsOf = ({ method, query, body = {}, refusesKey, version }: Change) =>
+  method === "DELETE"
+    ? { method, query }
+    : { method: method ?? ("POST" as const), query, body, refusesKey, version };
 
 /** What a drain, a move or a rebalance may lose. By default, that is no state and no child. */
 export type AcceptedLosses = "none" | "minor" | "all";
@@ -86,22 +91,44 @@ export function cancel({ id }: Operation): Change {
   return { path: path`/v1/operations/${id}/cancel`, command: ["op", "cancel", id] };
 }
 
+function pathOfTarget(target: Target): string {
+  if (target.grain === undefined) return path`/v1/actors/${target.actor}`;
+  const [kind, name] = splitGrainId(target.grain);
+  return path`/v1/grains/${kind}/${name}`;
+}
+
+export const mailboxPath = (target: Target) => `${pathOfTarget(target)}/mailbox`;
+
 export function deliver(verb: "Send" | "Ask", target: Target, type: string, message: unknown): Change {
   const [resource, word] = verb === "Ask" ? ["ask", "ask"] : ["messages", "send"];
-  const body = { type, message };
-  const flags = ["--type", type, "--json", JSON.stringify(message)];
-  if (target.grain !== undefined) {
-    const [kind, name] = splitGrainId(target.grain);
-    return {
-      path: path`/v1/grains/${kind}/${name}/${resource}`,
-      body,
-      command: [word, target.grain, ...flags],
-    };
-  }
   return {
-    path: path`/v1/actors/${target.actor}/${resource}`,
-    query: { node: target.node },
-    body,
-    command: [word, target.actor, ...flags, ...flag("node", target.node)],
+    path: `${pathOfTarget(target)}/${resource}`,
+    body: { type, message },
+    command: [word, target.grain ?? target.actor, "--type", type, "--json", jsonText(message)],
   };
 }
+
+export function hold(action: "suspend" | "reinstate", actor: string): Change {
+  return { path: path`/v1/actors/${actor}/${action}`, command: [action, actor] };
+}
+
+/** Without `type`, it purges all messages. */
+export function purge(target: Target, type: string | undefined, acceptsLosses: boolean): Change {
+  return {
+    path: `${mailboxPath(target)}/purge`,
+    body: { type, acceptLosses: acceptsLosses || undefined },
+    command: [
+      "mailbox",
+      "purge",
+      target.grain ?? target.actor,
+      ...flag("type", type),
+      ...switchFlag("accept-losses", acceptsLosses),
+    ],
+  };
+}
+
+export const cancelRoll: Change = {
+  method: "DELETE",
+  path: "/v1/cluster/roll",
+  command: ["cluster", "roll", "--cancel"],
+};

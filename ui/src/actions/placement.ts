@@ -1,4 +1,4 @@
-import type { Policy } from "../api/types";
+import type { PlacementRule, Policy } from "../api/types";
 import { path } from "../api/url";
 import { flag, type Words } from "../text/shell";
 import type { Change } from "./change";
@@ -7,6 +7,16 @@ import type { Change } from "./change";
 
 /** The policy under this name applies to all kinds without one of their own. */
 export const ALL_KINDS = "default";
+
+export const NO_POLICY: Policy = { strategy: "default" };
+
+export const isPolicy = ({ version }: PlacementRule) => version !== undefined;
+
+/** The policy that applies to a kind: its own, or else the default. */
+export function policyOf(rules: PlacementRule[], kind: string): PlacementRule | undefined {
+  const named = (scope: string) => rules.find((rule) => isPolicy(rule) && rule.scope === scope);
+  return named(kind) ?? named(ALL_KINDS);
+}
 
 const POLICY_FLAGS: Record<keyof Policy, string> = {
   strategy: "strategy",
@@ -26,11 +36,13 @@ function policyFlags(policy: Policy, field: keyof Policy): Words {
   return [value].flat().flatMap((one) => flag(POLICY_FLAGS[field], one));
 }
 
-/**
- * Sends only the fields that differ, so that it does not undo another operator's change of the others. Returns
- * nothing if none differs.
- */
-export function changePolicy(kind: string, before: Policy, after: Policy): Change | undefined {
+/** Sends only the fields that differ, and is refused if the policy is no longer `before`. Returns nothing if none differs. */
+export function changePolicy(
+  kind: string,
+  own: PlacementRule | undefined,
+  after: Policy,
+): Change | undefined {
+  const before = own ?? NO_POLICY;
   const fields = (Object.keys(POLICY_FLAGS) as (keyof Policy)[]).filter(
     (field) => policyFlags(before, field).join() !== policyFlags(after, field).join(),
   );
@@ -39,6 +51,7 @@ export function changePolicy(kind: string, before: Policy, after: Policy): Chang
   const set = fields.filter((field) => !reset.includes(field));
   return {
     method: "PATCH",
+    version: own?.version ?? 0,
     path: path`/v1/placement/${kind}`,
     body: { ...Object.fromEntries(set.map((field) => [field, after[field]])), reset },
     command: [

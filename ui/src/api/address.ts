@@ -1,8 +1,16 @@
+import type { Actor } from "./types";
+
 const GRAIN_PREFIX = "GoAktGrain.";
 const ESCAPE_MARK = "x--";
 
-/** A grain by KIND/NAME, or an actor by NAME or PARENT/NAME. Only top-level actors can be found without their node. */
-export type Target = { grain: string; actor?: never } | { actor: string; node?: string; grain?: never };
+/** A grain by KIND/NAME, or an actor by its path. Neither changes in a move. */
+export type Target = { grain: string; actor?: never } | { actor: string; grain?: never };
+
+/** GoAkt (Go) members report only the parent. */
+export const pathOf = ({ path, parent, name }: Actor) => path ?? (parent ? `${parent}/${name}` : name);
+
+/** Two actors can have the same address, because it has only the name of the parent. */
+export const identityOf = (actor: Actor) => `${actor.node} ${pathOf(actor)}`;
 
 /** The inverse of the escaping that lib/goakt/base/grain_id.h describes. */
 function grainName(escaped: string): string {
@@ -16,14 +24,14 @@ function grainName(escaped: string): string {
 
 /** Parses "goakt://SYSTEM@HOST:PORT/PATH". Returns nothing for other texts. */
 export function targetOf(address: string): Target | undefined {
-  const [, node, parent, name] = /^goakt:\/\/[^@]*@([^/]*)\/(?:([^/]+)\/)?([^/]+)$/.exec(address) ?? [];
+  const [, parent, name] = /^goakt:\/\/[^@]*@[^/]*\/(?:(.+)\/)?([^/]+)$/.exec(address) ?? [];
   if (!name) return undefined;
   if (parent?.startsWith(GRAIN_PREFIX))
     return { grain: `${parent.slice(GRAIN_PREFIX.length)}/${grainName(name)}` };
-  return parent ? { actor: `${parent}/${name}`, node } : { actor: name };
+  return { actor: parent ? `${parent}/${name}` : name };
 }
 
-/** Parses the name of a top-level actor, or grain/KIND/NAME. */
+/** Parses the path of an actor, or grain/KIND/NAME. */
 export function targetOfName(name: string): Target {
   return name.startsWith("grain/") ? { grain: name.slice("grain/".length) } : { actor: name };
 }

@@ -1,4 +1,5 @@
 import { rejectToken, session } from "../state/session";
+import { parseJson } from "../text/json";
 import { Problem } from "./problem";
 import { Streamed } from "./streamed";
 import { withQuery, type Query } from "./url";
@@ -15,6 +16,8 @@ interface Options {
   key?: string;
   /** Omits the key, which only durable grains accept with a message. */
   refusesKey?: boolean;
+  /** The change is refused unless its subject has this version. */
+  version?: number;
   signal?: AbortSignal;
   timeoutMs?: number;
   token?: string;
@@ -46,6 +49,7 @@ export async function request<T>(path: string, options: Options = {}): Promise<T
   const headers = new Headers();
   if (token) headers.set("Authorization", `Bearer ${token}`);
   if (body) headers.set("Content-Type", "application/json");
+  if (options.version !== undefined) headers.set("If-Match", `"${options.version}"`);
   if (method !== "GET" && !options.refusesKey) {
     // Browsers repeat a request by themselves if a connection that they have reused is closed.
     headers.set("Idempotency-Key", key ?? newKey());
@@ -73,10 +77,12 @@ export async function request<T>(path: string, options: Options = {}): Promise<T
     clearTimeout(timer);
   }
 
-  if (response.ok) return JSON.parse(text || "{}");
+  // A health check that fails responds with its usual document.
+  const isHealth = path === "/readyz" && response.headers.get("Content-Type") === "application/json";
+  if (response.ok || isHealth) return parseJson(text || "{}");
   if (response.status === 401 && token) rejectToken(token);
   if (response.headers.get("Content-Type") === "application/problem+json")
-    throw new Problem(JSON.parse(text));
+    throw new Problem(JSON.parse(text), response.headers.has("Retry-After"));
   // The node sends only problem documents, so any other refusal is that of a proxy.
   if (response.type === "opaqueredirect" || response.status === 401 || response.status === 403)
     throw Problem.proxyLogin();

@@ -4,7 +4,10 @@ import { gather, type Gathered } from "./gather";
 import type { EventList, NodeEvent } from "./types";
 import type { Query } from "./url";
 
-const MAX_EVENTS = 200;
+/** At first, the lists of events and of log lines have this many of the newest. */
+export const TAIL_LENGTH = 200;
+/** The most that a node returns at once. */
+export const MAX_TAIL_LENGTH = 10_000;
 
 export interface Feed extends Gathered<NodeEvent> {
   /** The members of which events are missing, with the time at which that was last noticed. */
@@ -12,7 +15,7 @@ export interface Feed extends Gathered<NodeEvent> {
 }
 
 /** Returns a function that adds the new events of all members to those of its earlier calls. */
-export function eventFeed(query: Query): (get: Get) => Promise<Feed> {
+export function eventFeed(query: Query, limit: number): (get: Get) => Promise<Feed> {
   const positions = new Map<string, string>();
   let feed: Feed = { items: [], silent: [], gaps: {} };
 
@@ -21,17 +24,17 @@ export function eventFeed(query: Query): (get: Get) => Promise<Feed> {
     const { items: lists, silent } = await gather<EventList>(get, "/v1/events", {
       ...query,
       after,
-      limit: MAX_EVENTS,
+      limit,
     });
     const gaps = { ...feed.gaps };
     for (const { node, items, last, missed } of lists) {
       // A full list has only the newest events.
-      const isTruncated = positions.has(node) && items.length === MAX_EVENTS;
+      const isTruncated = positions.has(node) && items.length === limit;
       if (missed || isTruncated) gaps[node] = new Date().toISOString();
       positions.set(node, last);
     }
     const events = [...lists.flatMap((list) => list.items.toReversed()), ...feed.items];
-    feed = { items: events.sort(newestFirst((event) => event.time)).slice(0, MAX_EVENTS), silent, gaps };
+    feed = { items: events.sort(newestFirst((event) => event.time)).slice(0, limit), silent, gaps };
     return feed;
   };
 }

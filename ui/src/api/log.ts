@@ -2,10 +2,8 @@ import type { Get } from "./client";
 import type { List, LogLine } from "./types";
 import type { Query } from "./url";
 
-export const MAX_LINES = 200;
-
 /** Returns a function that adds the new lines of a member's log to those of its earlier calls, newest first. */
-export function logTail(query: Query): (get: Get) => Promise<{ id: number; line: LogLine }[]> {
+export function logTail(query: Query, limit: number): (get: Get) => Promise<{ id: number; line: LogLine }[]> {
   let after: string | undefined;
   let lines: { id: number; line: LogLine }[] = [];
   let lastId = 0;
@@ -14,12 +12,12 @@ export function logTail(query: Query): (get: Get) => Promise<{ id: number; line:
     const list = await get<List<LogLine> & { last: string; missed?: number }>("/v1/logs", {
       ...query,
       after,
-      limit: MAX_LINES,
+      limit,
     });
     after = list.last;
     const added = list.items.map((line) => ({ id: ++lastId, line })).reverse();
     // The list has no gaps: it drops the lines before one.
-    lines = [...added, ...(list.missed ? [] : lines)].slice(0, MAX_LINES);
+    lines = [...added, ...(list.missed ? [] : lines)].slice(0, limit);
     return lines;
   };
 }

@@ -6,7 +6,11 @@ export class Problem extends Error {
   readonly code: string;
   readonly hint?: string;
 
-  constructor({ status, code, detail, hint }: ProblemDocument) {
+  constructor(
+    { status, code, detail, hint }: ProblemDocument,
+    /** The node has asked for the same request again. */
+    readonly isTemporary = false,
+  ) {
     super(detail);
     this.status = status;
     this.code = code;

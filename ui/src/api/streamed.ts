@@ -1,4 +1,13 @@
+import { parseJson } from "../text/json";
 import { Problem } from "./problem";
+import type { ProblemDocument } from "./types";
+
+/** Only the last line has `reason` and `problem`. */
+interface Line {
+  type: string;
+  reason: string;
+  problem?: ProblemDocument;
+}
 
 /** A response that is sent while it is produced, as lines of JSON. */
 export class Streamed {
@@ -17,7 +26,7 @@ export class Streamed {
       if (value === undefined) throw Problem.noResponse(false);
       const lines = (rest + value).split("\n");
       rest = lines.pop()!;
-      const objects = lines.map((line) => JSON.parse(line));
+      const objects = lines.map((line) => parseJson<T & Line>(line));
       yield objects.filter(({ type }) => type !== "heartbeat" && type !== "end");
       const end = objects.find(({ type }) => type === "end");
       if (end?.problem) throw new Problem(end.problem);

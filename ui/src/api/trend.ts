@@ -2,9 +2,9 @@ import type { Get } from "./client";
 import type { Gathered, Silence } from "./gather";
 import { readMetrics, type Reading, type Values } from "./metrics";
 
-const MAX_POINTS = 600;
+export const MAX_POINTS = 600;
 // An action or a change of the members causes an extra poll. A rate over so short a time would be noise.
-const MIN_INTERVAL_MS = 1_000;
+export const MIN_INTERVAL_MS = 1_000;
 // A node that takes longer to respond has been unreachable in the meantime.
 const MAX_RESPONSE_MS = 10_000;
 const STARTED = "process_start_time_seconds";

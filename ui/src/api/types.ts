@@ -19,6 +19,7 @@ export interface Version {
   system: string;
   node: string;
   version: string;
+  uptimeSeconds: number;
 }
 
 export interface ProblemDocument {
@@ -61,6 +62,9 @@ export interface Member {
   version?: string;
   /** The setting cluster.app-version. */
   appVersion?: string;
+  appBuild?: string;
+  birthdate?: string;
+  outcomes?: Outcomes;
   uptimeSeconds?: number;
   actors?: number;
   grains?: number;
@@ -136,6 +140,8 @@ export interface Actor {
   actorKind?: string;
   node: string;
   parent?: string;
+  /** Of a child. */
+  path?: string;
   state: string;
   stateReason?: string;
   relocatable: boolean;
@@ -184,6 +190,8 @@ export interface Kind {
   name: string;
   type: "actor" | "grain";
   accepts: string[];
+  /** Only on request. */
+  versions?: VersionOutcomes[];
   durable?: { stateType: string; indexes: FieldIndex[] };
 }
 
@@ -276,14 +284,120 @@ export interface Operation {
   finishedAt?: string;
   cancellable: boolean;
   progress: { total: number; done: number; failed: number; skipped: number; etaSeconds?: number };
-  failures: { id: string; detail: string }[];
+  failures: OperationFailure[];
+  failuresTruncated: number;
   problem?: ProblemDocument;
-  result?: PlannedSchedules & WithLosses;
+  /** The member that ran it, if it comes from the history. */
+  node?: string;
+  result?: PlannedSchedules &
+    WithLosses &
+    RollResult & {
+      actors?: { name: string; from?: string; to?: string; outcome: string; reason?: string }[];
+      grains?: number;
+      reason?: string;
+      warnings?: string[];
+      /** The members of the result that were too large for the history. */
+      omitted?: string[];
+    };
+}
+
+export interface OperationFailure {
+  id: string;
+  detail: string;
+}
+
+export interface RollResult {
+  nodes?: { name: string; host: string; roll: string }[];
+  tested?: string[];
+  untested?: string[];
+}
+
+/** Before the first roll, it is empty. */
+export interface Roll {
+  id?: string;
+  state?: string;
+  /** Only while it is unfinished. */
+  node?: string;
+  rejection?: string;
+  failure?: { detail?: string; hint?: string };
+  result?: RollResult;
+}
+
+export interface Outcomes {
+  handled: number;
+  failures: number;
+  restarts: number;
+}
+
+export interface VersionOutcomes extends Outcomes {
+  version: string;
+  failureRatio?: number;
+  suspended: number;
+  hanging: number;
+  lastError?: string;
+}
+
+export interface Declaration {
+  name: string;
+  actorKind: string;
+  source: string;
+  wanted: number;
+  running: number;
+  /** The first 10. */
+  differences: { actor: string; state: string; reason: string }[];
+}
+
+export interface DeclaredActors extends List<Declaration> {
+  stopping: number;
+  silent: string[];
+  agrees: boolean;
+}
+
+export interface WaitingMessage {
+  position: number;
+  type: string;
+  ask: boolean;
+  from?: string;
+  ageSeconds?: number;
+  message?: unknown;
+}
+
+export interface Mailbox {
+  items: WaitingMessage[];
+  total: number;
+  byType: { type: string; count: number }[];
+}
+
+export interface Purge {
+  kind: "Purge";
+  deadLetters: number;
+  asks: number;
+  lost: number;
+}
+
+export interface Health {
+  checks: { name: string; ok: boolean; detail?: string }[];
+}
+
+export interface DiscoveryProvider {
+  name: string;
+  state: string;
+  addresses: string[];
+  lastError?: string;
 }
 
 /** A result omits `losses` if it has none. */
 export interface WithLosses {
-  losses?: { what: string; certain: boolean; summary: string }[];
+  losses?: Loss[];
+}
+
+export interface Loss {
+  what: string;
+  certain: boolean;
+  count: number;
+  summary: string;
+  /** The paths of actors, or kinds of grains. */
+  items: { name: string; count: number; reason?: string }[];
 }
 
 /** A schedule without `to` stays on the drained member. */

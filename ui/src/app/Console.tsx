@@ -15,7 +15,7 @@ function CurrentView({ route: { view, parameters } }: { route: Route }) {
   const View = entryOf(view)?.views[view];
   const lacksSubject =
     (["actor", "kind", "member", "log", "configuration"].includes(view) && !parameters.name) ||
-    (view === "grain" && !parameters.id);
+    (["grain", "operation"].includes(view) && !parameters.id);
   if (!View || lacksSubject) return <Notice tone="info" title="There is no such view." />;
   // The parameters come from the address, so they must not become props with a meaning, such as `ref`.
   return View(parameters);

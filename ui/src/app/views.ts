@@ -4,6 +4,7 @@ import type { Parameters } from "../state/route";
 import { ActorView } from "../views/actor/ActorView";
 import { GrainView } from "../views/actor/GrainView";
 import { ActorList } from "../views/actors/ActorList";
+import { Declared } from "../views/actors/Declared";
 import { GrainList } from "../views/actors/GrainList";
 import { Quarantine } from "../views/actors/Quarantine";
 import { Tree } from "../views/actors/Tree";
@@ -17,7 +18,9 @@ import { Kinds } from "../views/kinds/Kinds";
 import { KindView } from "../views/kinds/KindView";
 import { Members } from "../views/members/Members";
 import { MemberConfiguration, MemberLog, MemberStatus } from "../views/members/MemberPage";
-import { Operations } from "../views/Operations";
+import { Operations } from "../views/operations/Operations";
+import { OperationView } from "../views/operations/OperationView";
+import { RollView } from "../views/operations/RollView";
 import { Overview } from "../views/overview/Overview";
 import { Partitions } from "../views/Partitions";
 import { Placement } from "../views/Placement";
@@ -45,7 +48,8 @@ export const SECTIONS: Section[] = [
     icon: "members",
     views: { members: Members, member: MemberStatus, log: MemberLog, configuration: MemberConfiguration },
     below: [
-      { title: "Operations", views: { operations: Operations } },
+      { title: "Operations", views: { operations: Operations, operation: OperationView } },
+      { title: "Roll", views: { roll: RollView } },
       { title: "Partitions", views: { partitions: Partitions } },
     ],
   },
@@ -55,6 +59,7 @@ export const SECTIONS: Section[] = [
     icon: "actors",
     views: {
       actors: ActorList,
+      declared: Declared,
       grains: GrainList,
       tree: Tree,
       quarantine: Quarantine,

@@ -1,11 +1,11 @@
 export type Tone = "good" | "info" | "warning" | "bad";
 
 const PATTERNS: [Tone, RegExp][] = [
-  ["good", /^(active|running|succeeded|healthy)$|joined|cleared|resolved/],
-  ["bad", /dead|failed|suspended|quarantined|lost|duplicate|\.down/],
+  ["good", /^(active|running|succeeded|healthy|finished|moved)$|joined|cleared|resolved/],
+  ["bad", /dead|failed|failing|unplaced|suspended|quarantined|lost|duplicate|\.down/],
   [
     "warning",
-    /suspect|cordoned|drain|leaving|stopping|paused|partial|cancel|stale|not ready|warning|raised|restarted/,
+    /suspect|cordoned|drain|leaving|stopping|paused|partial|cancel|stale|not ready|warning|raised|restart|^(stopped|unknown|undone|stayed|unattempted)$/,
   ],
 ];
 

@@ -22,18 +22,20 @@ interface Props {
   /** Replaces the second figure. */
   note?: ComponentChildren;
   isBad?: boolean;
+  /** Charts that are compared have the same axes: all points, and this maximum. */
+  sharedTop?: number;
 }
 
 /** A figure with its course over time. The axis begins at zero. Several of them belong in a `<div class="charts">`. */
-export function Chart({ title, points: all, format, lines, note, isBad }: Props) {
+export function Chart({ title, points: all, format, lines, note, isBad, sharedTop }: Props) {
   const [pointedAt, setPointedAt] = useState<number>();
   const first = all.findIndex((point) => lines.some(({ value }) => value(point) !== undefined));
-  const points = first < 0 ? [] : all.slice(first);
+  const points = first < 0 ? [] : all.slice(sharedTop === undefined ? first : 0);
   const [begin = 0, end = 0] = [points[0]?.time, points.at(-1)?.time];
   const series = lines.map(({ value }) => points.map(value));
   const top = Math.max(0, ...series.flat().map((value) => value ?? 0));
   const x = (time: number) => (end > begin ? (WIDTH * (time - begin)) / (end - begin) : WIDTH);
-  const y = (value: number) => HEIGHT * (1 - value / (top || 1));
+  const y = (value: number) => HEIGHT * (1 - value / ((sharedTop ?? top) || 1));
 
   const distance = (point: Point) => Math.abs(x(point.time) - (pointedAt ?? WIDTH));
   const shown = points.toSorted((a, b) => distance(a) - distance(b))[0];

@@ -39,6 +39,8 @@ interface ChoiceProps {
 export function ChoiceFilter({ name, label, choices }: ChoiceProps) {
   const pairs = choices.map((choice) => (typeof choice === "string" ? [choice, choice] : choice));
   const applied = useStore(route).parameters[name] ?? pairs[0]?.[0];
+  // A filter from a link applies even if it is none of the choices, so it must be visible.
+  if (applied && !pairs.some(([value]) => value === applied)) pairs.push([applied, applied]);
   return (
     <select
       aria-label={label}

@@ -1,10 +1,20 @@
+import { useState } from "preact/hooks";
+import { jsonText } from "../text/json";
+
 const MAX_CHARACTERS = 20_000;
 
 export function Json({ value }: { value: unknown }) {
-  const text = JSON.stringify(value, null, 2) ?? "";
+  const [showsAll, setShowsAll] = useState(false);
+  const text = jsonText(value, 2);
+  const isCut = !showsAll && text.length > MAX_CHARACTERS;
   return (
     <pre class="json" tabIndex={0}>
-      {text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}\n…` : text}
+      {isCut ? `${text.slice(0, MAX_CHARACTERS)}…\n` : text}
+      {isCut && (
+        <button type="button" class="link" onClick={() => setShowsAll(true)}>
+          Show all
+        </button>
+      )}
     </pre>
   );
 }

@@ -1,4 +1,10 @@
 import type { ComponentChildren } from "preact";
+import { Paged } from "./Pager";
+
+// More than a page that a node returns, so that such a list does not get a second pager.
+const PAGE_SIZE = 200;
+
+export const NO_MATCH = "Nothing matches the filter.";
 
 export interface Column<T> {
   title: string;
@@ -12,10 +18,21 @@ interface Props<T> {
   rowKey: (row: T) => string;
   columns: Column<T>[];
   empty: ComponentChildren;
+  /** The values of the filters of the list. While one is set, an empty list says nothing about the cluster. */
+  filters?: unknown[];
+  pageSize?: number;
 }
 
-export function Table<T>({ rows, rowKey, columns, empty }: Props<T>) {
-  if (rows.length === 0) return <p class="empty">{empty}</p>;
+export function Table<T>({ rows, empty, filters = [], pageSize = PAGE_SIZE, ...layout }: Props<T>) {
+  if (rows.length === 0) return <p class="empty">{filters.some(Boolean) ? NO_MATCH : empty}</p>;
+  return (
+    <Paged key={JSON.stringify(filters)} items={rows} size={pageSize}>
+      {(some) => <Rows rows={some} {...layout} />}
+    </Paged>
+  );
+}
+
+function Rows<T>({ rows, rowKey, columns }: Pick<Props<T>, "rows" | "rowKey" | "columns">) {
   return (
     <div class="table">
       <table>

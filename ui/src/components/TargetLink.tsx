@@ -1,11 +1,10 @@
-import { targetOf, targetOfName, type Target } from "../api/address";
+import { pathOf, targetOf, targetOfName, type Target } from "../api/address";
+import type { Actor } from "../api/types";
 import { href } from "../state/route";
 
 export function TargetLink({ target, text }: { target: Target; text?: string }) {
   const link =
-    target.grain === undefined
-      ? href("actor", { name: target.actor, node: target.node })
-      : href("grain", { id: target.grain });
+    target.grain === undefined ? href("actor", { name: target.actor }) : href("grain", { id: target.grain });
   return (
     <a class="name" href={link}>
       {text ?? target.grain ?? target.actor}
@@ -13,8 +12,14 @@ export function TargetLink({ target, text }: { target: Target; text?: string }) 
   );
 }
 
-/** A link to a top-level actor, or to grain/KIND/NAME. */
+/** A link to the actor with a path, or to grain/KIND/NAME. */
 export const NameLink = ({ name }: { name: string }) => <TargetLink target={targetOfName(name)} />;
+
+/** A link to an item of a list of actors, which can be a grain. */
+export function ActorLink({ actor }: { actor: Actor }) {
+  const addressed = targetOf(actor.address);
+  return <TargetLink target={addressed?.grain ? addressed : { actor: pathOf(actor) }} />;
+}
 
 /** A link to the actor or grain with an address, or to grain/KIND/NAME. Other texts are shown as they are. */
 export function AddressLink({ address = "" }: { address?: string }) {

@@ -6,11 +6,27 @@ import type { Query } from "../api/url";
 import { hasFailed, useCluster } from "./cluster";
 import { usePoll, type PollOptions, type Polled } from "./poll";
 
-export interface Pages<Page> {
-  page: Polled<Page>;
+export interface Paging {
   pageNumber: number;
   previous?: () => void;
   next?: () => void;
+}
+
+export interface Pages<Page> extends Paging {
+  page: Polled<Page>;
+}
+
+/** Pages through rows that are all at hand. If they become fewer, it shows the last page. */
+export function useSlices<T>(all: T[], size: number): Paging & { rows: T[] } {
+  const [wanted, go] = useState(1);
+  const last = Math.max(Math.ceil(all.length / size), 1);
+  const pageNumber = Math.min(wanted, last);
+  return {
+    rows: all.slice((pageNumber - 1) * size, pageNumber * size),
+    pageNumber,
+    previous: pageNumber > 1 ? () => go(pageNumber - 1) : undefined,
+    next: pageNumber < last ? () => go(pageNumber + 1) : undefined,
+  };
 }
 
 /** Polls one page of a list. Begins again with the first if `key` changes. */
@@ -63,5 +79,25 @@ export function useStoredPages<T>(path: string, query: Query): Pages<List<T>> {
     JSON.stringify([path, query]),
     (get, token = "") => readPage<T>(get, path, query, token, ROWS_PER_PAGE),
     { intervalMs: 5_000, isStoreScan: true },
+  );
+}
+
+/**
+ * Pages through a list whose resource has no tokens, but returns its first `limit` items, up to `maxLimit`. So a later
+ * page reads the earlier ones too.
+ */
+export function useLimitedPages<Page extends { items: unknown[] }>(
+  inputs: unknown[],
+  load: (get: Get, limit: number) => Promise<Page>,
+  { size = ROWS_PER_PAGE, maxLimit, ...options }: PollOptions & { size?: number; maxLimit: number },
+): Pages<Page & { next?: number }> {
+  return usePages<number, Page & { next?: number }>(
+    JSON.stringify(inputs),
+    async (get, begin = 0) => {
+      const end = begin + size;
+      const all = await load(get, Math.min(end + 1, maxLimit));
+      return { ...all, items: all.items.slice(begin, end), next: all.items.length > end ? end : undefined };
+    },
+    options,
   );
 }

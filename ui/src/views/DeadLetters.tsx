@@ -9,15 +9,16 @@ import { Message } from "../components/Json";
 import { Loaded } from "../components/Loaded";
 import { MemberLink } from "../components/MemberLink";
 import { Page } from "../components/Page";
+import { Pager } from "../components/Pager";
 import { Table, type Column } from "../components/Table";
 import { AddressLink } from "../components/TargetLink";
 import { Time } from "../components/Time";
-import { usePoll } from "../state/poll";
 import type { Parameters } from "../state/route";
+import { useLimitedPages } from "../state/search";
 import { newestFirst } from "../text/order";
 import { flag } from "../text/shell";
 
-const ROWS = 50;
+const MAX_LIMIT = 10_000;
 
 const COLUMNS: Column<DeadLetter>[] = [
   { title: "Time", cell: (letter) => <Time at={letter.time} /> },
@@ -43,16 +44,16 @@ const COLUMNS: Column<DeadLetter>[] = [
 ];
 
 export function DeadLetters({ to, reason }: Parameters) {
-  const letters = usePoll(
-    (get) =>
+  const letters = useLimitedPages(
+    [to, reason],
+    (get, limit) =>
       gatherList<DeadLetter>(
         get,
         "/v1/deadletters",
-        { to, reason, limit: ROWS },
+        { to, reason, limit },
         newestFirst((letter) => letter.time),
       ),
-    [to, reason],
-    { intervalMs: 3_000 },
+    { intervalMs: 3_000, maxLimit: MAX_LIMIT },
   );
   return (
     <Page
@@ -60,23 +61,25 @@ export function DeadLetters({ to, reason }: Parameters) {
       summary="Messages that could not be delivered, or that their receivers do not handle."
     >
       <Card
-        title={`The newest ${ROWS}`}
+        title="Newest first"
         command={["deadletter", "list", ...flag("to", to), ...flag("reason", reason)]}
       >
         <div class="filters" role="search">
           <TextFilter name="to" label="Receiver: NAME or grain/KIND/NAME" />
           <TextFilter name="reason" label="Reason contains" />
         </div>
-        <Loaded from={letters}>
+        <Loaded from={letters.page}>
           {({ items }) => (
             <Table
-              rows={items.slice(0, ROWS)}
+              rows={items}
               rowKey={(letter) => letter.id}
               columns={COLUMNS}
               empty="No dead letters."
+              filters={[to, reason]}
             />
           )}
         </Loaded>
+        <Pager pages={letters} />
       </Card>
     </Page>
   );

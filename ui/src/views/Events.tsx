@@ -1,5 +1,5 @@
 import { useMemo, useState } from "preact/hooks";
-import { eventFeed } from "../api/feed";
+import { eventFeed, MAX_TAIL_LENGTH, TAIL_LENGTH } from "../api/feed";
 import type { NodeEvent } from "../api/types";
 import { Badge } from "../components/Badge";
 import { Card } from "../components/Card";
@@ -7,6 +7,7 @@ import { ChoiceFilter } from "../components/Filters";
 import { Loaded } from "../components/Loaded";
 import { MemberLink } from "../components/MemberLink";
 import { Notice } from "../components/Notice";
+import { Older } from "../components/Older";
 import { Page } from "../components/Page";
 import { Table, type Column } from "../components/Table";
 import { AddressLink } from "../components/TargetLink";
@@ -53,9 +54,10 @@ function Gaps({ gaps }: { gaps: Record<string, string> }) {
 
 export function Events({ type = "" }: Parameters) {
   const [isPaused, setPaused] = useState(false);
+  const [limit, setLimit] = useState(TAIL_LENGTH);
   const feed = usePoll(
-    useMemo(() => eventFeed({ type }), [type]),
-    [type],
+    useMemo(() => eventFeed({ type }, limit), [type, limit]),
+    [type, limit],
     { isPaused },
   );
   return (
@@ -72,7 +74,14 @@ export function Events({ type = "" }: Parameters) {
           {({ items, gaps }) => (
             <>
               <Gaps gaps={gaps} />
-              <Table rows={items} rowKey={(event) => event.id} columns={COLUMNS} empty="No such events." />
+              <Table
+                rows={items}
+                rowKey={(event) => event.id}
+                columns={COLUMNS}
+                empty="No events."
+                filters={[type]}
+              />
+              {items.length === limit && <Older limit={limit} max={MAX_TAIL_LENGTH} setLimit={setLimit} />}
             </>
           )}
         </Loaded>

@@ -2,7 +2,7 @@ import type { ComponentChildren } from "preact";
 import { ActionButton } from "../actions/ActionButton";
 import { Confirm } from "../actions/Confirm";
 import { PinDialog } from "../actions/PinDialog";
-import { ALL_KINDS, removePolicy, unpin } from "../actions/placement";
+import { ALL_KINDS, isPolicy, removePolicy, unpin } from "../actions/placement";
 import { PolicyDialog } from "../actions/PolicyDialog";
 import { RebalanceDialog } from "../actions/RebalanceDialog";
 import { WeightDialog } from "../actions/WeightDialog";
@@ -19,7 +19,6 @@ import { usePoll } from "../state/poll";
 import { brief, count } from "../text/format";
 import { nodeZoneColumns, WORK_COLUMNS } from "./members/Work";
 
-const ROWS = 200;
 const BUSIEST_OF_EACH = 3;
 
 export const nameOf = ({ scope }: PlacementRule) => scope.replace(/^(actor|schedule)\//, "");
@@ -54,12 +53,12 @@ interface Group {
   has: (rule: PlacementRule) => boolean;
   columns: Column<PlacementRule>[];
   /** The button that adds a rule. */
-  action?: (rules: PlacementRule[]) => ComponentChildren;
+  action?: () => ComponentChildren;
 }
 
 export const POLICIES: Group = {
   title: "Policies",
-  has: ({ version }) => version !== undefined,
+  has: isPolicy,
   columns: [
     {
       title: "Kind",
@@ -74,7 +73,7 @@ export const POLICIES: Group = {
     { title: "Node zones", kind: "prose", cell: nodeZones },
     buttons((rule) => (
       <>
-        <ActionButton label="Change" opens={<PolicyDialog policies={[rule]} scope={rule.scope} />} />
+        <ActionButton label="Change" opens={<PolicyDialog scope={rule.scope} />} />
         <ActionButton
           label="Remove"
           opens={
@@ -84,7 +83,7 @@ export const POLICIES: Group = {
       </>
     )),
   ],
-  action: (rules) => <ActionButton label="Add a policy" opens={<PolicyDialog policies={rules} />} />,
+  action: () => <ActionButton label="Add a policy" opens={<PolicyDialog />} />,
 };
 
 export const PINS: Group = {
@@ -122,12 +121,7 @@ const GROUPS: Group[] = [
 ];
 
 export function Rules({ columns, rules }: { columns: Column<PlacementRule>[]; rules: PlacementRule[] }) {
-  return (
-    <>
-      <Table rows={rules.slice(0, ROWS)} rowKey={({ scope }) => scope} columns={columns} empty="None." />
-      {rules.length > ROWS && <p class="footnote">And {count(rules.length - ROWS)} more.</p>}
-    </>
-  );
+  return <Table rows={rules} rowKey={({ scope }) => scope} columns={columns} empty="None." />;
 }
 
 const workColumns = (members: Member[]): Column<Member>[] => [
@@ -182,12 +176,7 @@ export function Placement() {
     >
       <Work />
       {GROUPS.map(({ title, has, columns, action }) => (
-        <Card
-          key={title}
-          title={title}
-          command={["placement", "get"]}
-          action={rules.data && action?.(rules.data.items.filter(has))}
-        >
+        <Card key={title} title={title} command={["placement", "get"]} action={rules.data && action?.()}>
           <Loaded from={rules}>{({ items }) => <Rules columns={columns} rules={items.filter(has)} />}</Loaded>
         </Card>
       ))}

@@ -72,7 +72,8 @@ export function ReplicatedData({ prefix }: Parameters) {
               rows={items}
               rowKey={({ id }) => id}
               columns={KEY_COLUMNS}
-              empty={prefix ? "No key matches." : "No replicated data."}
+              empty="No replicated data."
+              filters={[prefix]}
             />
           )}
         </Loaded>

@@ -11,10 +11,8 @@ import { Page } from "../components/Page";
 import { Table, type Column } from "../components/Table";
 import { AddressLink } from "../components/TargetLink";
 import { usePoll } from "../state/poll";
-import { count, duration } from "../text/format";
+import { duration } from "../text/format";
 import { byText } from "../text/order";
-
-const ROWS = 200;
 
 function Rule({ schedule: { expression, everyMs } }: { schedule: Schedule }) {
   if (expression) return <code>{expression}</code>;
@@ -64,15 +62,12 @@ export function Schedules() {
       <Card title="Schedules" command={["schedule", "list"]}>
         <Loaded from={schedules}>
           {({ items }) => (
-            <>
-              <Table
-                rows={items.slice(0, ROWS)}
-                rowKey={({ node, ref }) => node + ref}
-                columns={COLUMNS}
-                empty="No schedules."
-              />
-              {items.length > ROWS && <p class="footnote">And {count(items.length - ROWS)} more.</p>}
-            </>
+            <Table
+              rows={items}
+              rowKey={({ node, ref }) => node + ref}
+              columns={COLUMNS}
+              empty="No schedules."
+            />
           )}
         </Loaded>
       </Card>

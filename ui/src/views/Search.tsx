@@ -71,7 +71,7 @@ export function Search({ text = "" }: Parameters) {
     <Page title="Search" summary={`The grains and actors whose names begin with “${text}”.`}>
       <Loaded from={useKinds()}>{(kinds) => <Grains text={text} registered={kinds} />}</Loaded>
       <Card title="Actors" command={["ls", text]}>
-        <ActorTable search={actors} />
+        <ActorTable search={actors} filters={[text]} />
       </Card>
     </Page>
   );

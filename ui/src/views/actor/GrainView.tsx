@@ -18,6 +18,7 @@ import type { Parameters } from "../../state/route";
 import { duration } from "../../text/format";
 import { Activity } from "./Activity";
 import { StateCard, WaitingCards } from "./Durable";
+import { MailboxCard } from "./Mailbox";
 import { HistoryCard } from "./Timeline";
 
 function GrainFacts({ grain, kind }: { grain: Grain; kind: string }) {
@@ -65,6 +66,7 @@ export function GrainView({ id = "" }: Parameters) {
         </Card>
         {isDurable && <StateCard id={id} />}
       </div>
+      {metrics?.mailbox !== undefined && <MailboxCard target={{ grain: id }} depth={metrics.mailbox} />}
       {isDurable && <HistoryCard id={id} />}
       {isDurable && <WaitingCards id={id} />}
     </Page>

@@ -1,9 +1,11 @@
+import { useState } from "preact/hooks";
 import type { StoredFailure, Timeline, TimelineEntry } from "../../api/durable";
 import { path } from "../../api/url";
 import { Badge } from "../../components/Badge";
 import { Card } from "../../components/Card";
 import { Facts } from "../../components/Facts";
 import { Json } from "../../components/Json";
+import { Older } from "../../components/Older";
 import { Table, type Column } from "../../components/Table";
 import { Time } from "../../components/Time";
 import { usePoll } from "../../state/poll";
@@ -11,6 +13,7 @@ import { count } from "../../text/format";
 import { Stored } from "../durable/DurablePage";
 
 const EVENTS = 20;
+const MAX_EVENTS = 1_000;
 
 const block = (text?: string) =>
   text && (
@@ -70,10 +73,8 @@ const COLUMNS: Column<TimelineEntry>[] = [
 
 /** The events and failures of the durable grain KIND/NAME, below what is pending. */
 export function HistoryCard({ id }: { id: string }) {
-  const polled = usePoll(
-    (get) => get<Timeline>(path`/v1/state/actors/${id}/timeline`, { last: EVENTS }),
-    [id],
-  );
+  const [last, setLast] = useState(EVENTS);
+  const polled = usePoll((get) => get<Timeline>(path`/v1/state/actors/${id}/timeline`, { last }), [id, last]);
   return (
     <Card title="History" command={["state", "history", id]}>
       <Stored from={polled}>
@@ -89,7 +90,7 @@ export function HistoryCard({ id }: { id: string }) {
               <p class="footnote">Nothing is pending, so only a new message makes the grain continue.</p>
             )}
             {hasMorePending && <p class="footnote">More may be pending. The cards below list it all.</p>}
-            {hasEarlierEvents && <p class="footnote">The grain has earlier events.</p>}
+            {hasEarlierEvents && <Older limit={last} max={MAX_EVENTS} setLimit={setLast} />}
           </>
         )}
       </Stored>

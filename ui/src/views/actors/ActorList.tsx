@@ -1,3 +1,4 @@
+import { identityOf, pathOf } from "../../api/address";
 import type { SearchPage } from "../../api/search";
 import type { Actor } from "../../api/types";
 import { Badge } from "../../components/Badge";
@@ -8,7 +9,7 @@ import { Loaded } from "../../components/Loaded";
 import { MemberLink } from "../../components/MemberLink";
 import { Pager } from "../../components/Pager";
 import { Table, type Column } from "../../components/Table";
-import { AddressLink } from "../../components/TargetLink";
+import { ActorLink } from "../../components/TargetLink";
 import { useKinds } from "../../state/kinds";
 import { setParameters, type Parameters } from "../../state/route";
 import { useSearch, type Pages } from "../../state/search";
@@ -20,7 +21,7 @@ import { ActorsPage, MemberFilter } from "./ActorsPage";
 const STATES = ["running", "paused", "suspended", "stopping"];
 
 const COLUMNS: Column<Actor>[] = [
-  { title: "Name", kind: "prose", cell: (actor) => <AddressLink address={actor.address} /> },
+  { title: "Name", kind: "prose", cell: (actor) => <ActorLink actor={actor} /> },
   { title: "Kind", cell: (actor) => <KindLink name={actor.actorKind} /> },
   { title: "State", cell: (actor) => <Badge text={actor.state} /> },
   { title: "Member", cell: (actor) => <MemberLink name={actor.node} /> },
@@ -29,16 +30,17 @@ const COLUMNS: Column<Actor>[] = [
   { title: "Restarts", kind: "number", cell: (actor) => count(actor.metrics.restarts) },
 ];
 
-export function ActorTable({ search }: { search: Pages<SearchPage<Actor>> }) {
+export function ActorTable({ search, filters }: { search: Pages<SearchPage<Actor>>; filters: unknown[] }) {
   return (
     <>
       <Loaded from={search.page}>
         {({ items }) => (
           <Table
-            rows={items.toSorted(byText(({ parent, name }) => (parent ? `${parent}/${name}` : name)))}
-            rowKey={(actor) => actor.address}
+            rows={items.toSorted(byText(pathOf))}
+            rowKey={identityOf}
             columns={COLUMNS}
-            empty="No actor matches."
+            empty="No actor is running."
+            filters={filters}
           />
         )}
       </Loaded>
@@ -68,7 +70,7 @@ export function ActorList({ prefix, kind, state, parent, node }: Parameters) {
             <MemberFilter />
           )}
         </div>
-        <ActorTable search={search} />
+        <ActorTable search={search} filters={[prefix, kind, state, parent, node]} />
       </Card>
     </ActorsPage>
   );

@@ -4,7 +4,13 @@ import { Page } from "../../components/Page";
 import { Tabs } from "../../components/Tabs";
 import { hasFailed, useCluster } from "../../state/cluster";
 
-const TABS = { actors: "Actors", grains: "Active grains", tree: "Tree", quarantine: "Quarantine" };
+const TABS = {
+  actors: "Actors",
+  declared: "Declared",
+  grains: "Active grains",
+  tree: "Tree",
+  quarantine: "Quarantine",
+};
 
 /** The frame of the views that list actors. */
 export function ActorsPage({ children }: { children: ComponentChildren }) {

@@ -50,7 +50,8 @@ function Row({ name, label, of, all, child, startsOpen = false }: RowProps) {
   );
 }
 
-function ActorBranch({ actor, node, target }: { actor: TreeNode; node: string; target: Target }) {
+function ActorBranch({ actor, target }: { actor: TreeNode; target: Target }) {
+  const path = target.actor ?? actor.name;
   const label = (
     <>
       <TargetLink target={target} text={actor.name} />
@@ -70,14 +71,9 @@ function ActorBranch({ actor, node, target }: { actor: TreeNode; node: string; t
       name={actor.name}
       label={label}
       of={actor}
-      all={href("actors", { parent: target.actor ?? actor.name, node })}
+      all={href("actors", { parent: path })}
       child={(child) => (
-        <ActorBranch
-          key={child.name}
-          actor={child}
-          node={node}
-          target={{ actor: `${actor.name}/${child.name}`, node }}
-        />
+        <ActorBranch key={child.name} actor={child} target={{ actor: `${path}/${child.name}` }} />
       )}
     />
   );
@@ -100,7 +96,7 @@ function GrainsBranch({ grains, node }: { grains: TreeNode; node: string }) {
       of={grains}
       all={href("grains", { kind, node })}
       child={(grain) => (
-        <ActorBranch key={grain.name} actor={grain} node={node} target={{ grain: `${kind}/${grain.name}` }} />
+        <ActorBranch key={grain.name} actor={grain} target={{ grain: `${kind}/${grain.name}` }} />
       )}
     />
   );
@@ -112,7 +108,7 @@ export function MemberBranch({ node, guardian }: { node: string; guardian?: Tree
     child.name.startsWith(GRAINS) ? (
       <GrainsBranch key={child.name} grains={child} node={node} />
     ) : (
-      <ActorBranch key={child.name} actor={child} node={node} target={{ actor: child.name }} />
+      <ActorBranch key={child.name} actor={child} target={{ actor: child.name }} />
     );
   return (
     <Row

@@ -7,7 +7,7 @@ import { KindLink } from "../../components/KindLink";
 import { Loaded } from "../../components/Loaded";
 import { MemberLink } from "../../components/MemberLink";
 import { Pager } from "../../components/Pager";
-import { Table, type Column } from "../../components/Table";
+import { NO_MATCH, Table, type Column } from "../../components/Table";
 import { TargetLink } from "../../components/TargetLink";
 import { useKinds } from "../../state/kinds";
 import type { Parameters } from "../../state/route";
@@ -37,7 +37,7 @@ export function GrainList({ name = "", kind: chosen, node }: Parameters) {
   const search = useSearch<Grain>("/v1/grains", { prefix, node });
   const empty = (
     <>
-      No active grain matches.{" "}
+      {name || node || chosen || kinds.length > 1 ? NO_MATCH : "No grain is active."}{" "}
       {prefix && name && (
         <>
           Open <TargetLink target={{ grain: prefix }} /> anyway.

@@ -120,6 +120,7 @@ export function MessageTable({ query, empty, omitsReceiver, isShown = () => true
             rowKey={({ id, to, reminder }) => (reminder ? `${to} ${reminder}` : id)}
             columns={omitsReceiver ? COLUMNS : [RECEIVER, ...COLUMNS]}
             empty={next ? "This page has none, but further pages follow." : empty}
+            filters={[!omitsReceiver && query.to]}
           />
         )}
       </Stored>

@@ -28,7 +28,7 @@ const indexColumn = ({ field, values }: FieldIndex): Column<StoredState> => ({
   cell: ({ state }) => valuesAt(state, field).join(", ") || (values?.[0] ?? UNKNOWN),
 });
 
-function Grains({ query, indexes, empty }: { query: Query; indexes: FieldIndex[]; empty: string }) {
+function Grains({ query, indexes, filters }: { query: Query; indexes: FieldIndex[]; filters: unknown[] }) {
   const pages = useStoredPages<StoredState>(PATH, query);
   const columns: Column<StoredState>[] = [
     { title: "Grain", kind: "prose", cell: ({ id }) => <TargetLink target={{ grain: id }} /> },
@@ -39,7 +39,15 @@ function Grains({ query, indexes, empty }: { query: Query; indexes: FieldIndex[]
   return (
     <>
       <Stored from={pages.page}>
-        {({ items }) => <Table rows={items} rowKey={({ id }) => id} columns={columns} empty={empty} />}
+        {({ items }) => (
+          <Table
+            rows={items}
+            rowKey={({ id }) => id}
+            columns={columns}
+            empty="No grain is stored."
+            filters={filters}
+          />
+        )}
       </Stored>
       <Pager pages={pages} />
     </>
@@ -99,11 +107,11 @@ function GrainsOfKind({ kinds, parameters }: { kinds: Kind[]; parameters: Parame
       {mayQuery && <QueryForm key={kind} indexes={indexes} conditions={conditions} />}
       {isQuery ? (
         <Restricted what="A query">
-          <Grains query={{ ...where, order, states: true }} indexes={indexes} empty="No grain matches." />
+          <Grains query={{ ...where, order, states: true }} indexes={indexes} filters={conditions} />
           {conditions.length > 0 && <Matches query={where} />}
         </Restricted>
       ) : (
-        <Grains query={{ prefix }} indexes={[]} empty={name ? "No grain matches." : "No grain is stored."} />
+        <Grains query={{ prefix }} indexes={[]} filters={[name]} />
       )}
       {!isQuery && !mayQuery && indexes.length > 0 && (
         <p class="footnote">

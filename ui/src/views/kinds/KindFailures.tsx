@@ -1,4 +1,4 @@
-import { kindKey, splitGrainId } from "../../api/address";
+import { identityOf, kindKey, splitGrainId } from "../../api/address";
 import type { Get } from "../../api/client";
 import { gather } from "../../api/gather";
 import { absentIf } from "../../api/problem";
@@ -8,7 +8,7 @@ import { Card } from "../../components/Card";
 import { Loaded } from "../../components/Loaded";
 import { MemberLink } from "../../components/MemberLink";
 import { Table, type Column } from "../../components/Table";
-import { AddressLink } from "../../components/TargetLink";
+import { ActorLink } from "../../components/TargetLink";
 import { usePoll } from "../../state/poll";
 import { count } from "../../text/format";
 import { largestFirst } from "../../text/order";
@@ -21,7 +21,7 @@ const RANKED = 100;
 const WINDOW_MS = 250;
 
 const COLUMNS: Column<TopRow>[] = [
-  { title: "Name", kind: "prose", cell: (row) => <AddressLink address={row.address} /> },
+  { title: "Name", kind: "prose", cell: (row) => <ActorLink actor={row} /> },
   { title: "State", cell: (row) => <Badge text={row.state} /> },
   { title: "Member", cell: (row) => <MemberLink name={row.node} /> },
   { title: "Processed", kind: "number", cell: (row) => count(row.metrics.processed) },
@@ -58,12 +58,12 @@ export function KindFailures({ name, isDurable }: { name: string; isDurable: boo
           {({ failing, isTruncated }) => (
             <>
               <Table
-                rows={failing.slice(0, ROWS)}
-                rowKey={({ address }) => address}
+                rows={failing}
+                pageSize={ROWS}
+                rowKey={identityOf}
                 columns={COLUMNS}
                 empty={isTruncated ? "None was found." : "No active actor or grain of this kind has failed."}
               />
-              {failing.length > ROWS && <p class="footnote">And {count(failing.length - ROWS)} more.</p>}
               {isTruncated && (
                 <p class="footnote">
                   Only the {RANKED} actors and grains with the most failures on each member were searched.

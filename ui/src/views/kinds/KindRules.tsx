@@ -1,5 +1,5 @@
 import { ActionButton } from "../../actions/ActionButton";
-import { ALL_KINDS } from "../../actions/placement";
+import { ALL_KINDS, policyOf } from "../../actions/placement";
 import { PolicyDialog } from "../../actions/PolicyDialog";
 import { kindKey, splitGrainId, targetOfName } from "../../api/address";
 import type { Get } from "../../api/client";
@@ -31,11 +31,10 @@ async function kindsOfPins(get: Get, pins: PlacementRule[], isGrain: boolean) {
 
 async function findRules(get: Get, name: string, isGrain: boolean) {
   const { items } = await get<List<PlacementRule>>("/v1/placement");
-  const policyOf = (scope: string) => items.find((rule) => POLICIES.has(rule) && rule.scope === scope);
   const pins = items.filter(PINS.has);
   const kinds = await kindsOfPins(get, pins, isGrain);
   return {
-    policy: policyOf(kindKey(name)) ?? policyOf(ALL_KINDS),
+    policy: policyOf(items, kindKey(name)),
     pins: pins.filter((_, i) => kindKey(kinds[i] ?? "") === kindKey(name)),
     unknownPins: kinds.filter((kind) => kind === undefined).length,
   };
@@ -49,11 +48,7 @@ export function KindRules({ name, kind }: { name: string; kind?: Kind }) {
     <Card
       title="Placement rules"
       command={["placement", "get", "--kind", name]}
-      action={
-        mayAdd && (
-          <ActionButton label="Add a policy" opens={<PolicyDialog policies={[]} scope={kindKey(name)} />} />
-        )
-      }
+      action={mayAdd && <ActionButton label="Add a policy" opens={<PolicyDialog scope={kindKey(name)} />} />}
     >
       <Loaded from={rules}>
         {({ policy, pins, unknownPins }) => (
@@ -65,8 +60,7 @@ export function KindRules({ name, kind }: { name: string; kind?: Kind }) {
             )}
             {policy?.scope === ALL_KINDS && (
               <p class="footnote">
-                The kind has no policy of its own. A change of the default policy affects all such kinds. If
-                you add a policy, it replaces the default entirely, including its exclusions.
+                The kind has no policy of its own. A change of the default policy affects all such kinds.
               </p>
             )}
             {pins.length > 0 && (

@@ -3,6 +3,7 @@ import { Notice } from "../../components/Notice";
 import { Stat } from "../../components/Stat";
 import type { Column } from "../../components/Table";
 import { hasFailed } from "../../state/cluster";
+import { href } from "../../state/route";
 import { plural, UNKNOWN } from "../../text/format";
 import { byText } from "../../text/order";
 
@@ -42,6 +43,7 @@ export function MixedAppVersions({ members }: { members?: Member[] }) {
           {version} on {names.join(", ")}
         </div>
       ))}
+      <a href={href("roll")}>Compare their failures</a>
     </Notice>
   );
 }

@@ -52,11 +52,8 @@ export function Configuration({
             rows={items.filter(matches)}
             rowKey={({ key }) => key}
             columns={COLUMNS}
-            empty={
-              showsAll
-                ? "No setting matches."
-                : "No setting matches, except perhaps those with their defaults."
-            }
+            empty="All settings have their defaults."
+            filters={[search]}
           />
         )}
       </Loaded>

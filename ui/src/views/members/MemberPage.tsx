@@ -15,7 +15,8 @@ import { Messages } from "../traffic/Messages";
 import { Configuration } from "./Configuration";
 import { Log } from "./Log";
 import { MemberActions } from "./MemberActions";
-import { failure, MemberState } from "./MemberState";
+import { failure, isWaiting, MemberState } from "./MemberState";
+import { Readiness } from "./Readiness";
 import { Resources } from "./Resources";
 import { Busiest, Utilization } from "./Work";
 
@@ -106,6 +107,7 @@ export function MemberStatus({ name }: Parameters) {
     <MemberPage name={name}>
       {(member) => (
         <>
+          {isWaiting(member) && <Readiness member={member} />}
           <Details member={member} />
           <Busiest member={member} />
           <Resources node={member.name} />

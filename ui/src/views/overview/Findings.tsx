@@ -3,13 +3,14 @@ import { Badge } from "../../components/Badge";
 import { Card } from "../../components/Card";
 import { Loaded } from "../../components/Loaded";
 import { Notice } from "../../components/Notice";
+import { Paged } from "../../components/Pager";
 import { usePoll } from "../../state/poll";
 import { href } from "../../state/route";
-import { advice, clock, count, sentence } from "../../text/format";
+import { advice, clock, sentence } from "../../text/format";
 import { durableLink } from "../durable/link";
 
-const MAX_FINDINGS = 20;
-const MAX_CONSEQUENCES = 10;
+const FINDINGS_PER_PAGE = 20;
+const CONSEQUENCES_PER_PAGE = 10;
 
 const keyOf = ({ check, subject, detail }: Finding) => check + subject + detail;
 
@@ -17,14 +18,11 @@ const keyOf = ({ check, subject, detail }: Finding) => check + subject + detail;
 const describe = ({ detail }: Finding) =>
   sentence(detail.replace(/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g, clock));
 
-function linkOf({ resource, nodes }: Finding) {
+function linkOf({ resource }: Finding) {
   if (resource?.type === "member")
     return { href: href("member", { name: resource.name }), text: "Show the member" };
-  if (resource?.type === "actor") {
-    // Only top-level actors can be found without their node.
-    const node = resource.name.includes("/") ? nodes?.[0] : undefined;
-    return { href: href("actor", { name: resource.name, node }), text: "Show the actor" };
-  }
+  if (resource?.type === "actor")
+    return { href: href("actor", { name: resource.name }), text: "Show the actor" };
   return durableLink(resource);
 }
 
@@ -36,14 +34,17 @@ function ResourceLink({ finding }: { finding: Finding }) {
 function Consequences({ findings }: { findings: Finding[] }) {
   if (findings.length === 0) return null;
   return (
-    <ul class="consequences" aria-label="Consequences">
-      {findings.slice(0, MAX_CONSEQUENCES).map((finding) => (
-        <li key={keyOf(finding)}>
-          {describe(finding)} {finding.resource?.type !== "member" && <ResourceLink finding={finding} />}
-        </li>
-      ))}
-      {findings.length > MAX_CONSEQUENCES && <li>And {count(findings.length - MAX_CONSEQUENCES)} more.</li>}
-    </ul>
+    <Paged items={findings} size={CONSEQUENCES_PER_PAGE}>
+      {(some) => (
+        <ul class="consequences" aria-label="Consequences">
+          {some.map((finding) => (
+            <li key={keyOf(finding)}>
+              {describe(finding)} {finding.resource?.type !== "member" && <ResourceLink finding={finding} />}
+            </li>
+          ))}
+        </ul>
+      )}
+    </Paged>
   );
 }
 
@@ -62,11 +63,22 @@ function Cause({ finding }: { finding: Finding }) {
   );
 }
 
-export function Findings() {
-  const check = usePoll((get) => get<{ findings: Finding[] }>("/v1/cluster/check"), [], {
+export function Causes({ findings }: { findings: Finding[] }) {
+  return (
+    <Paged items={findings} size={FINDINGS_PER_PAGE}>
+      {(some) => some.map((finding) => <Cause key={keyOf(finding)} finding={finding} />)}
+    </Paged>
+  );
+}
+
+export const useCheck = () =>
+  usePoll((get) => get<{ findings: Finding[] }>("/v1/cluster/check"), [], {
     intervalMs: 10_000,
     isScan: true,
   });
+
+export function Findings() {
+  const check = useCheck();
   return (
     <Card title="Findings" command={["cluster", "check"]}>
       <Loaded from={check}>
@@ -77,12 +89,7 @@ export function Findings() {
                 No member reports a finding.
               </Notice>
             )}
-            {findings.slice(0, MAX_FINDINGS).map((finding) => (
-              <Cause key={keyOf(finding)} finding={finding} />
-            ))}
-            {findings.length > MAX_FINDINGS && (
-              <p class="footnote">And {count(findings.length - MAX_FINDINGS)} more.</p>
-            )}
+            <Causes findings={findings} />
           </>
         )}
       </Loaded>

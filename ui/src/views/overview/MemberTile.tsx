@@ -1,9 +1,10 @@
 import type { Member } from "../../api/types";
 import { MemberLink } from "../../components/MemberLink";
 import { hasFailed } from "../../state/cluster";
+import { href } from "../../state/route";
 import { brief, count, duration } from "../../text/format";
 import { MemberActions } from "../members/MemberActions";
-import { failure, MemberState } from "../members/MemberState";
+import { failure, isWaiting, MemberState } from "../members/MemberState";
 import { Utilization } from "../members/Work";
 
 function Figures({ member }: { member: Member }) {
@@ -50,6 +51,7 @@ export function MemberTile({ member }: { member: Member }) {
       ) : (
         <Figures member={member} />
       )}
+      {isWaiting(member) && <a href={href("member", { name: member.name })}>Why is it not ready?</a>}
     </li>
   );
 }
