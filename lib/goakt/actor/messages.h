@@ -109,24 +109,6 @@ struct WatchGrain {
   static constexpr bool kControl = true;
 };
 
-// An ask that follows earlier tells to a grain through a node that passes them on. The runtime
-// replies (docs/internals/moves.md#the-order-of-tells-to-a-grain).
-struct FlushGrain {
-  enum class Purpose : std::uint8_t {
-    // Later tells will go to `node`. On another node, the flush waits in the mailbox, because that
-    // node may have to pass the tells on again.
-    new_route,
-    // A new activation waits for the mailbox of its predecessor, which ran on `node`.
-    leftovers,
-    // A sender or its node may leave when the tells are in a mailbox.
-    arrival,
-  };
-
-  Purpose purpose = Purpose::new_route;
-  // goakt://SYSTEM@HOST:PORT/. Each node that sends the flush along its trail appends itself.
-  std::string node = {};
-};
-
 struct WatchGrainReply {
   static constexpr bool kControl = true;
 

@@ -14,6 +14,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <map>
 #include <utility>
 
 namespace goakt::remote {
@@ -130,6 +131,16 @@ std::function<bool()> Client::mark_tells(const std::string& sender) {
     if (auto mark = endpoint->mark_tells(sender)) marks.push_back(std::move(mark));
   return [marks = std::move(marks)] {
     return std::ranges::all_of(marks, [](const auto& is_reached) { return is_reached(); });
+  };
+}
+
+std::function<bool(const Address&)> Client::mark_all_tells() {
+  std::map<std::string, std::function<bool(const Address&)>, std::less<>> marks;
+  for (const auto& endpoint : endpoints_->all())
+    marks.emplace(endpoint->node(), endpoint->mark_all_tells());
+  return [marks = std::move(marks)](const Address& receiver) {
+    const auto mark = marks.find(receiver.host_port());
+    return mark == marks.end() || mark->second(receiver);
   };
 }
 

@@ -128,6 +128,9 @@ class GOAKT_INTERNAL_API Client final : public wire::RpcClient {
   // Returns a function that tells whether all tells that a tree or a grain has sent so far have
   // reached their mailboxes or become dead letters. `sender` is its top_level_path().
   std::function<bool()> mark_tells(const std::string& sender);
+  // Returns a function that tells whether all tells that have been sent to an address so far have
+  // been acknowledged or become dead letters.
+  std::function<bool(const Address&)> mark_all_tells();
 
   // Rejects further messages, waits at most `timeout` until queued messages have been sent and
   // acknowledged, and closes all connections. Messages that remain become dead letters. Only the

@@ -4,6 +4,7 @@
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/message/flush_grain.h"
 #include "goakt/actor/message/type.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/quarantine/quarantine_filter.h"

@@ -67,6 +67,12 @@ class GrainDirectory {
   // messages, because it has left or runs GoAkt (Go).
   virtual Pid former_handle(const Address& /*grain*/) { return {}; }
 
+  // Returns a function that tells whether the node at an address has acknowledged all tells that
+  // this one has sent to that address so far, or they have become dead letters.
+  virtual std::function<bool(const Address&)> mark_tells() {
+    return [](const Address&) { return true; };
+  }
+
   // Returns false if the state, the weight or a policy of this node keeps such grains from it.
   virtual bool is_eligible(const GrainId& /*id*/) { return true; }
 

@@ -10,7 +10,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstddef>
+#include <functional>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -61,22 +64,40 @@ bool Grains::needs_activation(const Message& message) {
   return flush == nullptr || flush->purpose == Purpose::new_route;
 }
 
+std::shared_ptr<const void> Grains::note_departure(Shard& shard, const GrainId& id,
+                                                   const Address& to, Message& message,
+                                                   GrainSource source) {
+  if (auto* const flush = message.as<FlushGrain>()) flush->source = next_hop(source);
+  GrainTrails::Trail* trail = shard.trails.find(id);
+  if (!leaves_trail(message)) return trail != nullptr ? trail->to : nullptr;
+  if (trail == nullptr) {
+    if (const TimePoint now = system_.clock.now(); shard.trails.needs_room(now))
+      shard.trails.make_room(now, mark_tells());
+    trail = &shard.trails.add(id, to);
+  }
+  trail->sources.set(static_cast<std::size_t>(source));
+  return trail->to;
+}
+
+GrainTrails::Mark Grains::mark_tells() const {
+  return [this, is_acknowledged = system_.ports.grains->mark_tells()](const Address& grain) {
+    // In this order, because remoting calls follow_tells() before a tell counts as acknowledged.
+    if (!is_acknowledged(grain)) return false;
+    const MutexLock lock(arrivals_mutex_);
+    return !next_arrivals_.contains(grain.text());
+  };
+}
+
 bool Grains::is_held(const GrainId& id, const Queue& queue, const Message& message,
                      GrainSource source) const {
-  if (!queue.is_flushing() || source == GrainSource::left_over) return false;
+  // A flush holds only what has come no further than its own tells. It counts one more on each
+  // node, as they do, so it waits only for flushes with higher counts, and never in a circle.
+  if (source != GrainSource::left_over)
+    return queue.predecessors != 0 || (!queue.flushed.empty() && source <= *queue.flushed.rbegin());
+  // A grain that has ended in its start has not waited for the leftovers of its own predecessor.
   const auto* const flush = message.as<FlushGrain>();
-  if (flush == nullptr) return queue.predecessors != 0 || source != GrainSource::passed_on;
-  if (flush->purpose == Purpose::arrival) return true;
-  const bool names_this_node = flush->node == system_.address_prefix();
-  // A successor waits only for older activations, so these flushes cannot wait in a circle.
-  if (flush->purpose == Purpose::leftovers)
-    return names_this_node && queue.predecessors != 0 && !find(id);
-  // The later tells of that node will wait here as well.
-  if (names_this_node) return false;
-  if (queue.predecessors != 0) return true;
-  // Our own flush must pass, and so must that of the node for which ours may be waiting.
-  const Pid sender = sender_of(message.get()->origin);
-  return sender && !sender.is_local() && !sender.path().starts_with(queue.flushed_node);
+  return flush != nullptr && flush->purpose == Purpose::leftovers && queue.predecessors != 0 &&
+         flush->node == system_.address_prefix() && !find(id);
 }
 
 bool Grains::answer_flush(const Message& message) const {
@@ -103,10 +124,16 @@ void Grains::await_leftovers(const GrainId& id, const Address& predecessor) {
   Shard& shard = shard_of(id);
   MutexLock lock(shard.mutex);
   ++shard.queues[id].predecessors;
+  const auto end = [](Queue& queue) {
+    --queue.predecessors;
+    // A grain that is ending may not have taken them into its mailbox.
+    std::ranges::stable_partition(
+        queue.messages, [](const Waiting& one) { return one.source == GrainSource::left_over; });
+  };
   begin_flush({id,
-               std::make_shared<const Address>(predecessor),
-               {Purpose::leftovers, std::string(node_prefix_of(predecessor))},
-               [this, id] { end_flush(id, Purpose::leftovers); }});
+               predecessor,
+               {Purpose::leftovers, GrainSource::left_over, std::string(node_prefix_of(predecessor))},
+               [this, id, end] { end_flush(id, end); }});
 }
 
 bool Grains::awaits_leftovers(const GrainId& id) {
@@ -122,17 +149,15 @@ void Grains::follow_tells(const Address& grain, const std::set<std::string_view>
   Holds holds;
   for (const std::string_view sender : senders)
     holds.insert(moves_of(system_).sent_tells.hold_address(sender));
-  Shard& shard = shard_of(*id);
-  MutexLock lock(shard.mutex);
-  const auto [next, is_first] = shard.next_arrivals.try_emplace(std::string(grain.text()));
+  const MutexLock lock(arrivals_mutex_);
+  const auto [next, is_first] = next_arrivals_.try_emplace(std::string(grain.text()));
   if (!is_first) return next->second.merge(holds);
-  ++followed_;
   begin_arrival_flush(*id, grain, std::move(holds));
 }
 
 void Grains::begin_arrival_flush(const GrainId& id, const Address& grain, Holds holds) {
   begin_flush({id,
-               std::make_shared<const Address>(grain),
+               grain,
                {Purpose::arrival},
                [this, id, grain, holds = std::move(holds)]() mutable {
                  holds.clear();
@@ -141,13 +166,11 @@ void Grains::begin_arrival_flush(const GrainId& id, const Address& grain, Holds 
 }
 
 void Grains::end_arrival_flush(const GrainId& id, const Address& grain) {
-  Shard& shard = shard_of(id);
-  MutexLock lock(shard.mutex);
+  const MutexLock lock(arrivals_mutex_);
   const std::string& address = grain.text();
-  if (Holds next = std::exchange(shard.next_arrivals[address], {}); !next.empty())
+  if (Holds next = std::exchange(next_arrivals_[address], {}); !next.empty())
     return begin_arrival_flush(id, grain, std::move(next));
-  shard.next_arrivals.erase(address);
-  --followed_;
+  next_arrivals_.erase(address);
 }
 
 void Grains::follow_trail(Shard& shard, const GrainId& id, const Message& flush) {
@@ -155,30 +178,34 @@ void Grains::follow_trail(Shard& shard, const GrainId& id, const Message& flush)
   FlushGrain next = *flush.as<FlushGrain>();
   // Outdated trails can form a circle. Without a node to ask, the flush ends at once.
   const bool leads_on =
-      trail != nullptr && next.node.find(node_prefix_of(**trail)) == std::string::npos;
+      trail != nullptr && next.node.find(node_prefix_of(*trail->to)) == std::string::npos;
+  next.source = next_hop(next.source);
   next.node += system_.address_prefix();
   begin_flush(
-      {id, leads_on ? std::make_shared<const Address>(**trail) : nullptr, std::move(next),
+      {id, leads_on ? std::optional(*trail->to) : std::nullopt, std::move(next),
        [origin = flush.get()->origin] { RemoteAccess::answer(origin, Message::make<Ack>()); }});
 }
 
 void Grains::flush_if_moved(Shard& shard, const GrainId& id, const RemoteActor* owner) {
-  const GrainTrails::Trail* const trail = shard.trails.find(id);
-  if (trail == nullptr) return;
-  if (owner != nullptr && (*trail)->host_port() == owner->address.host_port()) return;
-  Queue& queue = shard.queues[id];
-  // The end of the open flush leads here again.
-  if (!queue.flushed_node.empty()) return;
-  const TimePoint now = system_.clock.now();
-  std::string node =
+  const GrainTrails::Trail* const known = shard.trails.find(id);
+  if (known == nullptr) return;
+  if (owner != nullptr && known->to->host_port() == owner->address.host_port()) return;
+  const GrainTrails::Trail trail = *shard.trails.take(id);
+  const std::string node =
       owner != nullptr ? std::string(node_prefix_of(owner->address)) : system_.address_prefix();
-  Flush flush{id, shard.trails.take(id), {Purpose::new_route, std::move(node)}, [this, id] {
-                end_flush(id, Purpose::new_route);
-              }};
-  queue.flushed_node = node_prefix_of(*flush.former);
+  for (std::size_t hops = 0; hops < trail.sources.size(); ++hops) {
+    if (!trail.sources.test(hops)) continue;
+    const auto source = static_cast<GrainSource>(hops);
+    shard.queues[id].flushed.insert(source);
+    const auto end = [source](Queue& queue) { queue.flushed.extract(source); };
+    begin_flush({id,
+                 *trail.to,
+                 {Purpose::new_route, next_hop(source), node},
+                 [this, id, end] { end_flush(id, end); },
+                 trail.to});
+  }
   // The earlier tells are about to arrive there, and the grain may move again before the next one.
-  if (owner != nullptr) shard.trails.add(id, owner->address, now);
-  begin_flush(std::move(flush));
+  if (owner != nullptr) shard.trails.add(id, owner->address).sources = trail.sources;
 }
 
 void Grains::begin_flush(Flush flush) {
@@ -190,9 +217,7 @@ void Grains::send_flush_after(Duration delay, std::shared_ptr<const Flush> flush
                               Duration timeout) {
   const RemoteAccess runtime(*system_.facade);
   runtime.tasks().after(delay, [this, runtime, timeout, flush = std::move(flush)] {
-    // The flush must follow the tells that other threads are sending.
-    if (flush->former.use_count() > 1)
-      return send_flush_after(kSendingPollInterval, flush, timeout);
+    if (!flush->sending.expired()) return send_flush_after(kSendingPollInterval, flush, timeout);
     const Pid former = flush->former ? system_.ports.grains->former_handle(*flush->former) : Pid();
     if (!former) return flush->on_end();
     // Each node on the way may end the ask a little before its deadline.
@@ -200,8 +225,11 @@ void Grains::send_flush_after(Duration delay, std::shared_ptr<const Flush> flush
     const auto on_reply = [this, flush, timeout, overdue](const Result<Message>& reply) {
       if (!reply && has_met_full_queue(reply.error()))
         return send_flush_after(kGrainFlushRetryDelay, flush, timeout);
-      // The others do not wait in a mailbox, so no backlog explains such a delay.
-      if (!reply && system_.clock.now() >= overdue && flush->message.purpose == Purpose::new_route)
+      // Two nodes on which the grain has ended in its start can wait for each other's leftovers.
+      const bool may_wait_in_circle = flush->message.purpose == Purpose::leftovers &&
+                                      flush->message.node == node_prefix_of(*flush->former) &&
+                                      !find(flush->id);
+      if (!reply && system_.clock.now() >= overdue && !may_wait_in_circle)
         return send_flush_after(kGrainFlushRetryDelay, flush, 2 * timeout);
       flush->on_end();
     };
@@ -220,8 +248,8 @@ bool Grains::awaits_tells(Cell& cell) {
   const TimePoint began = system_.clock.now();
   const auto step = [this, id, began, tells = std::move(tells)](Cell& grain) mutable {
     const Duration waited = system_.clock.now() - began;
-    if (!system_.running() || waited >= kOwnTellsTimeout ||
-        (tells.is_reached() && !awaits_leftovers(id))) {
+    const bool has_sent_all = waited >= kOwnTellsTimeout || tells.is_reached();
+    if (!system_.running() || (has_sent_all && !awaits_leftovers(id))) {
       end_stopped(grain);
       return true;
     }
@@ -251,29 +279,16 @@ void Grains::let_senders_go(const GrainId& id) {
   for (const Message& flush : flushes) answer_flush(flush);
 }
 
-void Grains::end_flush(const GrainId& id, Purpose purpose) {
+void Grains::end_flush(const GrainId& id, const std::function<void(Queue&)>& end) {
   Shard& shard = shard_of(id);
   MutexLock lock(shard.mutex);
   const auto queue = shard.queues.find(id);
   if (queue == shard.queues.end()) return;  // The system has stopped.
-  if (purpose == Purpose::leftovers) {
-    --queue->second.predecessors;
-    // A grain that is ending has not taken them into its mailbox.
-    std::ranges::stable_partition(queue->second.messages, [](const Waiting& one) {
-      return one.source == GrainSource::left_over;
-    });
-  } else {
-    queue->second.flushed_node.clear();
-    // The tells that this flush has followed precede those that have waited for it.
-    std::ranges::stable_partition(queue->second.messages, [](const Waiting& one) {
-      return one.source == GrainSource::passed_on || one.source == GrainSource::left_over;
-    });
-  }
+  end(queue->second);
   const Pid actor = find(id);
   const bool is_waiting = RemoteAccess::held_grain(actor).has_value();
   lock.unlock();
-  // If the grain ends first, its end resumes the queue.
-  if (is_waiting) post(actor, [this, id](Cell& cell) { open_mailbox(id, cell); });
+  if (is_waiting) open_mailbox_soon(id, actor);
   resume(id);
 }
 

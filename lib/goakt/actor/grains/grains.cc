@@ -237,14 +237,11 @@ Status Grains::route(const GrainId& id, Message message, GrainSource source, Ref
     const auto queue = shard.queues.find(id);
     const bool has_queue = queue != shard.queues.end();
     const auto owner = std::exchange(cached.actor, nullptr);
-    const GrainTrails::Trail* trail = owner ? shard.trails.find(id) : nullptr;
-    const bool has_moved = trail != nullptr && (*trail)->host_port() != owner->address.host_port();
+    const GrainTrails::Trail* const trail = owner ? shard.trails.find(id) : nullptr;
+    const bool has_moved = trail != nullptr && trail->to->host_port() != owner->address.host_port();
     // After the end of a flush, the messages that it has held still wait for the grain's turn.
-    const bool is_flushing = has_queue && queue->second.is_flushing();
     const bool is_arriving = RemoteAccess::held_grain(actor).has_value();
-    const bool must_wait = is_arriving && (is_flushing && message.is<FlushGrain>()
-                                               ? is_held(id, queue->second, message, source)
-                                               : source != GrainSource::left_over);
+    const bool must_wait = is_arriving && source != GrainSource::left_over;
     // A grain that is ending still waits for the leftovers of its predecessor.
     if (!must_wait && (accepts_messages(actor) || (is_arriving && !needs_activation(message)))) {
       lock.unlock();
@@ -253,9 +250,7 @@ Status Grains::route(const GrainId& id, Message message, GrainSource source, Ref
       if (sent || !message) return sent;
       if (sent.error().code() != ErrorCode::dead) return refused(std::move(sent).error());
     } else if (owner && !actor && !has_queue && !has_moved) {
-      if (trail == nullptr && leaves_trail(message))
-        trail = &shard.trails.add(id, owner->address, system_.clock.now());
-      const GrainTrails::Trail sending = trail != nullptr ? *trail : nullptr;
+      const auto sending = note_departure(shard, id, owner->address, message, source);
       lock.unlock();
       if (!cached.is_confirmed) return ask_unconfirmed(*owner, std::move(message));
       return send_or_dead_letter(
@@ -275,8 +270,14 @@ Status Grains::route(const GrainId& id, Message message, GrainSource source, Ref
       auto hold = actor && actor == sender_of(message.get()->origin)
                       ? SentTells::Hold()
                       : moves_of(system_).sent_tells.hold(message);
-      shard.queues[id].messages.push_back({std::move(message), source, std::move(hold)});
+      Queue& joined = shard.queues[id];
+      const bool stays = is_held(id, joined, message, source);
+      const bool is_flushing = joined.is_flushing();
+      joined.messages.push_back({std::move(message), source, std::move(hold)});
       lock.unlock();
+      if (stays) return {};
+      // A flush may be waiting for it.
+      if (is_flushing && is_arriving) open_mailbox_soon(id, actor);
       resume(id, locates_here);
       return {};
     }
@@ -338,6 +339,11 @@ void Grains::take_back(const GrainId& id, std::vector<Message> mailbox) {
   std::vector<Waiting>& queue = shard.queues[id].messages;
   std::ranges::move(queue, std::back_inserter(messages));
   queue = std::move(messages);
+}
+
+bool Grains::has_waiting_messages() const {
+  const MutexLock lock(arrivals_mutex_);
+  return waiting_ != 0 || !next_arrivals_.empty();
 }
 
 void Grains::set_next_cause(const GrainId& id, ActivationCause cause) {
@@ -476,13 +482,15 @@ void Grains::on_located(const GrainId& id, LookupBacklog& backlog, const Activat
        (kind != nullptr && (cause.needs_newer || !kind_handles(*kind, cause.message_type))));
   Shard& shard = shard_of(id);
   MutexLock lock(shard.mutex);
-  for (int rounds = !owner ? 1 : *owner ? kRounds : 0; rounds > 0; --rounds) {
+  // A grain that has been activated here during the lookup takes the messages itself.
+  for (int rounds = !owner ? 1 : *owner ? kRounds : 0; rounds > 0 && !find(id); --rounds) {
     if (owner) flush_if_moved(shard, id, &**owner);
     std::vector<Waiting> messages = take_waiting(shard, id, fails_one_type ? &cause : nullptr);
     if (messages.empty()) break;
-    if (owner && std::ranges::any_of(messages, leaves_trail, &Waiting::message) &&
-        shard.trails.find(id) == nullptr)
-      shard.trails.add(id, (*owner)->address, system_.clock.now());
+    std::shared_ptr<const void> sending;
+    if (owner)
+      for (Waiting& one : messages)
+        sending = note_departure(shard, id, (*owner)->address, one.message, one.source);
     lock.unlock();
     for (Waiting& waiting : messages) {
       if (owner)
@@ -514,6 +522,16 @@ Result<Pid> Grains::activate(const GrainId& id, const ActivationCause& cause,
   return actor;
 }
 
+void Grains::open_mailbox_soon(const GrainId& id, const Pid& actor) {
+  Shard& shard = shard_of(id);
+  MutexLock lock(shard.mutex);
+  const auto queue = shard.queues.find(id);
+  if (queue != shard.queues.end() && std::exchange(queue->second.opening, actor) == actor) return;
+  lock.unlock();
+  // If the grain ends first, its end resumes the queue.
+  post(actor, [this, id](Cell& cell) { open_mailbox(id, cell); });
+}
+
 void Grains::open_mailbox(const GrainId& id, Cell& cell) {
   const Pid actor = pid_of(cell);
   Shard& shard = shard_of(id);
@@ -534,6 +552,7 @@ void Grains::open_mailbox(const GrainId& id, Cell& cell) {
     lock.lock();
   }
   const auto queue = shard.queues.find(id);
+  if (queue != shard.queues.end()) queue->second.opening = {};
   if (queue != shard.queues.end() && queue->second.is_flushing())
     cell.flags.fetch_or(kArrived, std::memory_order_relaxed);
   else if (cell.has(kArrived))

@@ -7,6 +7,7 @@
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/message/flush_grain.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/mutex.h"
@@ -68,7 +69,8 @@ class Grains final : public GrainHooks {
 
   std::size_t waiting_messages() const override { return waiting_; }
 
-  bool has_waiting_messages() const { return waiting_ != 0 || followed_ != 0; }
+  // Also counts those that follow_tells() is following on other nodes.
+  bool has_waiting_messages() const;
 
   // -- Activations
 
@@ -117,21 +119,24 @@ class Grains final : public GrainHooks {
 
   struct Queue {
     std::vector<Waiting> messages;
-    // The node through which a flush is following earlier tells, or empty.
-    std::string flushed_node = {};
+    // For each flush of a former route, the source of the tells that it is following.
+    std::multiset<GrainSource> flushed = {};
     // The number of former activations whose leftovers a flush is following.
     int predecessors = 0;
     bool is_locating = false;  // or waits for its turn to be
+    Pid opening = {};          // the grain, if open_mailbox() has been posted to it
     std::optional<ActivationCause> next_cause = {};
 
-    bool is_flushing() const { return !flushed_node.empty() || predecessors != 0; }
+    bool is_flushing() const { return !flushed.empty() || predecessors != 0; }
   };
 
   struct Flush {
     GrainId id;
-    GrainTrails::Trail former;  // may be null
+    std::optional<Address> former;
     FlushGrain message;
     std::function<void()> on_end;
+    // Expires when no other thread is sending a tell that the flush must follow.
+    std::weak_ptr<const void> sending = {};
   };
 
   // See SentTells::hold. Null stands for all senders that cannot move.
@@ -141,9 +146,6 @@ class Grains final : public GrainHooks {
     Mutex mutex;
     std::unordered_map<GrainId, Queue> queues GOAKT_GUARDED_BY(mutex);
     GrainTrails trails GOAKT_GUARDED_BY(mutex);
-    // For each address with an open flush of follow_tells(), the senders of later tells. They share
-    // the next flush, because each flush takes a place in a waiting queue of that node.
-    std::unordered_map<std::string, Holds> next_arrivals GOAKT_GUARDED_BY(mutex);
     std::unordered_map<GrainId, Observer> observers GOAKT_GUARDED_BY(mutex);
   };
 
@@ -179,6 +181,8 @@ class Grains final : public GrainHooks {
   void on_located(const GrainId& id, LookupBacklog& backlog, const ActivationCause& cause,
                   const Result<GrainDirectory::Owner>& owner);
   void pass_on(const RemoteActor& owner, Waiting waiting);
+  // Has open_mailbox() called in the turn of a grain that is arriving.
+  void open_mailbox_soon(const GrainId& id, const Pid& actor);
   Status reject(const GrainId& id, Message message, Error error,
                 Refused then = Refused::dead_letter);
 
@@ -189,6 +193,12 @@ class Grains final : public GrainHooks {
                GrainSource source) const;
   // Returns true if later messages of the same sender must not overtake this one.
   static bool leaves_trail(const Message& message);
+  // For a message that is about to go to another node. Keep the result until it has been sent.
+  std::shared_ptr<const void> note_departure(Shard& shard, const GrainId& id, const Address& to,
+                                             Message& message, GrainSource source)
+      GOAKT_REQUIRES(shard.mutex);
+  // See GrainDirectory::mark_tells. A tell that follow_tells() is following has not arrived.
+  GrainTrails::Mark mark_tells() const;
   // Returns false for a flush that only goes where earlier tells have gone.
   static bool needs_activation(const Message& message);
   // Sends such a flush along the trail of a grain that is not active here, or ends it.
@@ -211,7 +221,8 @@ class Grains final : public GrainHooks {
   void end_arrival_flush(const GrainId& id, const Address& grain);
   void begin_flush(Flush flush);
   void send_flush_after(Duration delay, std::shared_ptr<const Flush> flush, Duration timeout);
-  void end_flush(const GrainId& id, FlushGrain::Purpose purpose);
+  // `end` removes the flush from the queue.
+  void end_flush(const GrainId& id, const std::function<void(Queue&)>& end);
 
   System& system_;
   Mutex kinds_mutex_;
@@ -221,7 +232,13 @@ class Grains final : public GrainHooks {
 
   std::array<Shard, 64> shards_;
   std::atomic<std::size_t> waiting_{0};
-  std::atomic<std::size_t> followed_{0};  // the open flushes of follow_tells()
+  LookupBacklog foreign_backlog_;  // for all kinds that this node lacks
+
+  mutable Mutex arrivals_mutex_;  // may be locked while a shard is
+  // For each address with an open flush of follow_tells(), the senders of later tells. They share
+  // the next flush, because each flush takes a place in a waiting queue of that node.
+  std::unordered_map<std::string, Holds> next_arrivals_ GOAKT_GUARDED_BY(arrivals_mutex_);
+};  // the open flushes of follow_tells()
   LookupBacklog foreign_backlog_;         // for all kinds that this node lacks
 };
 

@@ -7,6 +7,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/message/borrowed_message.h"
+#include "goakt/actor/message/flush_grain.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/limits.h"

@@ -19,6 +19,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/message/context.h"
+#include "goakt/actor/message/flush_grain.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/handler_error.h"
 

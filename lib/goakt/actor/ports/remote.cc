@@ -9,6 +9,7 @@
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/message/flush_grain.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/ask_group.h"
 #include "goakt/actor/ports/remote_cell.h"
@@ -114,9 +115,10 @@ void deliver_opened_ask(internal::System& system, RefView to, Message message, s
   if (!message) return;
   message.get()->origin = origin;
   const internal::NonBlockingScope non_blocking;
-  if (to.grain() != nullptr && message.is<internal::FlushGrain>())
-    return static_cast<void>(
-        system.hooks.grains->route(*to.grain(), std::move(message), GrainSource::other_node));
+  if (const auto* flush = message.as<internal::FlushGrain>(); flush && to.grain() != nullptr) {
+    const GrainSource source = flush->source;
+    return static_cast<void>(system.hooks.grains->route(*to.grain(), std::move(message), source));
+  }
   Status sent = system.calls.admit(to, message, limit - now, now);
   if (sent)
     sent = actor != nullptr && internal::is_starting(*actor)

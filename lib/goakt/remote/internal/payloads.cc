@@ -1,6 +1,7 @@
 #include "goakt/remote/internal/payloads.h"
 
 #include "goakt/actor/grain.h"
+#include "goakt/actor/message/flush_grain.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/address.h"
 #include "goakt/remote/wire/belongings.h"
@@ -25,7 +26,7 @@ constexpr std::string_view kWakeUpName = "goakt::WakeUp";
 constexpr std::string_view kActivatePayload("\0\0\0\x1c\0\0\0\x14goakt::ActivateGrain", 28);
 constexpr std::string_view kWatchPayload("\0\0\0\x23\0\0\0\x1bgoakt::internal::WatchGrain", 35);
 constexpr std::string_view kWatchReplyName = "goakt::internal::WatchGrainReply";
-// By FlushGrain::Purpose.
+// By FlushGrain::Purpose. The body is one byte for the source, and then the node.
 constexpr std::array<std::string_view, 3> kFlushNames = {"goakt::internal::FlushGrain",
                                                          "goakt::internal::FlushLeftovers",
                                                          "goakt::internal::FlushArrival"};
@@ -68,8 +69,8 @@ Result<wire::OutgoingPayload> encode(const wire::Serializers& serializers, const
   if (const auto* reply = message.as<goakt::internal::WatchGrainReply>())
     return wire::OutgoingPayload::named_view(kWatchReplyName, reply->activation);
   if (const auto* flush = message.as<goakt::internal::FlushGrain>())
-    return wire::OutgoingPayload::named_view(
-        kFlushNames.at(static_cast<std::size_t>(flush->purpose)), flush->node);
+    return wire::OutgoingPayload::named(kFlushNames.at(static_cast<std::size_t>(flush->purpose)),
+                                        static_cast<char>(flush->source) + flush->node);
   if (const auto* moved = message.as<goakt::internal::MovedTimers>())
     return encode_moved_timers(*moved);
   if (message.is<PoisonPill>()) return wire::encode(wire::PoisonPill());
@@ -96,9 +97,11 @@ Result<Message> decode(const wire::Serializers& serializers, std::string_view pa
       return Message::make<goakt::internal::WatchGrainReply>(std::string(named->body));
     using goakt::internal::FlushGrain;
     for (std::size_t purpose = 0; purpose < kFlushNames.size(); ++purpose)
-      if (named->type_name == kFlushNames.at(purpose))
-        return Message::make<FlushGrain>(static_cast<FlushGrain::Purpose>(purpose),
-                                         std::string(named->body));
+      if (named->type_name == kFlushNames.at(purpose) && !named->body.empty())
+        return Message::make<FlushGrain>(
+            static_cast<FlushGrain::Purpose>(purpose),
+            static_cast<GrainSource>(static_cast<std::uint8_t>(named->body.front())),
+            std::string(named->body.substr(1)));
   }
   GOAKT_TRY(wire::Incoming incoming, serializers.decode_other(payload, unknown));
   if (auto* message = std::get_if<Message>(&incoming)) return std::move(*message);

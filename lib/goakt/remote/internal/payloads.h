@@ -11,10 +11,9 @@ namespace goakt::remote {
 
 // The header of a Terminated that has Terminated::moved_to, for which GoAkt's format has no room.
 inline constexpr std::string_view kMovedToHeader = "Goaktd-Moved-To";
-// The last header of a tell that has not come straight from its sender. It has a value only for
-// GrainSource::left_over.
+// The last header of a tell that has not come straight from its sender. Its value is the number of
+// its GrainSource on the node that gets it.
 inline constexpr std::string_view kPassedOnHeader = "Goaktd-Passed-On";
-inline constexpr std::string_view kLeftoverValue = "leftover";
 
 // Encodes a message of a user or of the runtime (Ack, WakeUp, ActivateGrain, WatchGrain,
 // PoisonPill, Terminated, wire::AsyncResponse). The result refers to the message. Error:

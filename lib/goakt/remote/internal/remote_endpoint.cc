@@ -96,8 +96,11 @@ Status RemoteEndpoint::tell(const Address& to, const Message& message, bool is_l
       return send_terminated(to, ended->path, payload, headers);
     is_limited = false;  // its sender cannot try again
   }
-  if (source != GrainSource::this_node)
-    headers.push_back({kPassedOnHeader, source == GrainSource::left_over ? kLeftoverValue : ""});
+  std::string hops;
+  if (source != GrainSource::this_node) {
+    hops = std::to_string(static_cast<unsigned>(next_hop(source)));
+    headers.push_back({kPassedOnHeader, hops});
+  }
   return tells_->tell(to, sender, payload, headers, is_limited);
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/ports/remote.h"
+#include "goakt/base/host_port.h"
 #include "goakt/remote/internal/client_connection.h"
 #include "goakt/remote/internal/connector.h"
 #include "goakt/remote/internal/link.h"
@@ -74,6 +75,12 @@ class RemoteEndpoint final : public RemoteRoute {
 
   // See TellSender::mark_tells.
   std::function<bool()> mark_tells(const std::string& sender) { return tells_->mark_tells(sender); }
+
+  // See TellSender::mark_all_tells.
+  std::function<bool(const Address&)> mark_all_tells() { return tells_->mark_all_tells(); }
+
+  // Returns HOST:PORT.
+  std::string node() const { return join_host_port(host_, port_); }
 
   // Rejects further messages and waits until `deadline` for queued ones to be acknowledged. The
   // remaining messages become dead letters.

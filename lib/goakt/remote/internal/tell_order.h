@@ -105,6 +105,8 @@ class TellOrder {
 
   std::uint64_t tells() const { return tells_; }
 
+  std::uint64_t finished_tells() const { return finished_; }
+
   std::uint64_t pending_tells() const { return tells_ - finished_; }
 
  private:

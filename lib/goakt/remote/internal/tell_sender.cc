@@ -5,7 +5,6 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/limits.h"
-#include "goakt/base/names.h"
 #include "goakt/remote/internal/response.h"
 #include "goakt/remote/wire/batch.h"
 #include "goakt/remote/wire/sentinel.h"
@@ -32,8 +31,6 @@ constexpr std::size_t kMaxBacklogBytes = 128 * 1024 * 1024;
 // Beyond this sum, only short backlogs grow. When the connection ends, its thread makes dead
 // letters of all their tells.
 constexpr std::uint64_t kMaxBacklogTells = 131'072;
-// The routes of relayed tells are forgotten after at least that many others.
-constexpr std::size_t kMaxRelayedRoutes = 8'192;
 
 // Bytes of a frame that the sender keeps while they are sent; see net::Bytes::own.
 struct SharedFrame {
@@ -426,55 +423,28 @@ void TellSender::follow_missed(const TellFrame& frame, const std::set<std::strin
     if (const std::string_view name = exact_name(message.receiver);
         name.starts_with(GrainId::kPathPrefix) && missing.contains(name))
       senders[message.receiver].insert(message.sender);
-  const bool is_gateway = !connector_->is_member();
-  for (const auto& [receiver, its_senders] : senders) {
-    // A gateway passes on nearly all tells, so these are followed only if their sender leaves.
-    if (is_gateway) {
-      for (const std::string_view sender : its_senders) note_relayed(sender, receiver);
-    } else if (const auto grain = Address::parse(receiver)) {
-      runtime_.follow_tells(*grain, its_senders);
-    }
-  }
-}
-
-void TellSender::note_relayed(std::string_view sender, std::string_view grain) {
-  const std::string_view top = top_level_path(exact_name(sender));
-  const bool may_leave =
-      top.starts_with(GrainId::kPathPrefix) || (!top.empty() && !names::is_reserved(top));
-  if (!may_leave) return;
-  MutexLock lock(mutex_);
-  if (!relayed_[std::string(top)].emplace(sender, grain).second) return;
-  if (++relayed_count_ < kMaxRelayedRoutes) return;
-  relayed_count_ = 0;
-  // The oldest are freed without the lock.
-  const Routes oldest = std::exchange(older_relayed_, std::exchange(relayed_, {}));
-  lock.unlock();
-}
-
-void TellSender::follow_relayed(const std::string& sender) {
-  Routes::mapped_type routes;
-  {
-    MutexLock lock(mutex_);
-    if (auto recent = relayed_.extract(sender)) routes.merge(recent.mapped());
-    if (auto older = older_relayed_.extract(sender)) routes.merge(older.mapped());
-  }
-  for (const auto& [from, to] : routes)
-    if (const auto grain = Address::parse(to)) runtime_.follow_tells(*grain, {from});
+  for (const auto& [receiver, its_senders] : senders)
+    if (const auto grain = Address::parse(receiver)) runtime_.follow_tells(*grain, its_senders);
 }
 
 std::function<bool()> TellSender::mark_tells(const std::string& sender) {
   MutexLock lock(mutex_);
   const std::uint64_t last = order_.pending_tell(TellOrder::slot_of_sender(sender));
-  const bool has_relayed = relayed_.contains(sender) || older_relayed_.contains(sender);
-  if (last == 0 && !has_backlog_of(sender) && !has_relayed) return nullptr;
+  if (last == 0 && !has_backlog_of(sender)) return nullptr;
   return [self = shared_from_this(), sender, last] {
     MutexLock later(self->mutex_);
     // A tell that is returned enters its backlog before it counts as finished.
-    if (self->order_.tells() - self->order_.pending_tells() < last || self->has_backlog_of(sender))
-      return false;
-    later.unlock();
-    self->follow_relayed(sender);
-    return true;
+    return self->order_.finished_tells() >= last && !self->has_backlog_of(sender);
+  };
+}
+
+std::function<bool(const Address&)> TellSender::mark_all_tells() {
+  MutexLock lock(mutex_);
+  return [weak = weak_from_this(), last = order_.tells()](const Address& receiver) {
+    const auto self = weak.lock();
+    if (!self) return true;
+    MutexLock later(self->mutex_);
+    return self->order_.finished_tells() >= last && !self->backlogs_.contains(receiver.text());
   };
 }
 

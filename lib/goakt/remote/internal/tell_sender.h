@@ -24,7 +24,6 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 namespace goakt::remote {
@@ -60,6 +59,8 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
 
   // As Client::mark_tells. Returns an empty function if that sender has no tells on their way.
   std::function<bool()> mark_tells(const std::string& sender);
+  // As Client::mark_all_tells, for the addresses of this peer.
+  std::function<bool(const Address&)> mark_all_tells();
 
   // Returns true if nothing is queued or in flight, and frees the buffers then.
   bool release_if_idle();
@@ -76,8 +77,6 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
  private:
   using FramePtr = std::shared_ptr<TellFrame>;
   using Requests = std::vector<TellOrder::Request>;
-  // The addresses of sender and receiver, by the top_level_path() of the sender.
-  using Routes = std::map<std::string, std::set<std::pair<std::string, std::string>>, std::less<>>;
 
   // Returns true if a frame should be sent now. The caller must then bring about a flush().
   bool claim_flush() GOAKT_REQUIRES(mutex_);
@@ -99,9 +98,6 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
                        std::vector<std::uint32_t>* returned = nullptr);
   // For the tells of the frame to those of the `missing` receivers that are grains.
   void follow_missed(const TellFrame& frame, const std::set<std::string_view>& missing);
-  void note_relayed(std::string_view sender, std::string_view grain);
-  // Keeps a sender that is leaving here until the peer has passed on its tells.
-  void follow_relayed(const std::string& sender);
 
   // Returns true if the backlogs leave room for a tell to that receiver.
   bool admits(std::string_view receiver, std::size_t bytes) const GOAKT_REQUIRES(mutex_);
@@ -144,10 +140,6 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
   std::size_t backlog_bytes_ GOAKT_GUARDED_BY(mutex_) = 0;
   std::uint64_t backlog_tells_ GOAKT_GUARDED_BY(mutex_) = 0;
   std::uint64_t last_backlog_ GOAKT_GUARDED_BY(mutex_) = 0;
-  // The recent tells that the peer, as the gateway of another datacenter, has had to pass on.
-  Routes relayed_ GOAKT_GUARDED_BY(mutex_);
-  Routes older_relayed_ GOAKT_GUARDED_BY(mutex_);
-  std::size_t relayed_count_ GOAKT_GUARDED_BY(mutex_) = 0;  // since `relayed_` was empty
   bool is_expiry_scheduled_ GOAKT_GUARDED_BY(mutex_) = false;
   // flush() is running or has been requested.
   bool is_flushing_ GOAKT_GUARDED_BY(mutex_) = false;

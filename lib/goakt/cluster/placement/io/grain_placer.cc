@@ -615,6 +615,11 @@ Pid GrainPlacer::former_handle(const Address& grain) {
   return is_present ? cluster.client->pid_of(grain).value_or(Pid()) : Pid();
 }
 
+std::function<bool(const Address&)> GrainPlacer::mark_tells() {
+  const auto open = protocol();
+  return open ? open->cluster.client->mark_all_tells() : GrainDirectory::mark_tells();
+}
+
 bool GrainPlacer::is_eligible(const GrainId& id) {
   const auto open = protocol();
   return open && open->is_eligible(id);

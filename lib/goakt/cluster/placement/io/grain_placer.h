@@ -33,6 +33,7 @@ class GOAKT_INTERNAL_API GrainPlacer final : public GrainDirectory {
   CachedActor cached(const GrainId& id) override;
   void forget(const GrainId& id) override;
   Pid former_handle(const Address& grain) override;
+  std::function<bool(const Address&)> mark_tells() override;
   bool is_eligible(const GrainId& id) override;
   void is_active(const GrainId& id, std::function<void(Result<bool>)> done) override;
   bool has_newer_member(std::string_view kind, std::string_view type) override;

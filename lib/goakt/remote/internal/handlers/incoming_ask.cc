@@ -1,5 +1,6 @@
 #include "goakt/remote/internal/handlers/incoming_ask.h"
 
+#include "goakt/actor/message/flush_grain.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/address.h"
 #include "goakt/base/checked_time.h"

@@ -1,3 +1,4 @@
+#include "goakt/actor/lookup.h"
 #include "goakt/actor/message/context.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/address.h"
@@ -14,6 +15,7 @@
 #include "goakt/remote/wire/stream_messages.h"
 
 #include <algorithm>
+#include <charconv>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -42,6 +44,13 @@ void acknowledge_tells(Responder& responder, const std::vector<std::string>& mis
   for (const std::string& name : missing) response.add_missing_actors(name);
   for (const std::uint32_t index : returned) response.add_returned(index);
   responder.send(response);
+}
+
+// For the value of kPassedOnHeader.
+GrainSource source_in(std::string_view value) {
+  std::uint8_t hops = 0;
+  static_cast<void>(std::from_chars(value.data(), value.data() + value.size(), hops));
+  return std::max(static_cast<GrainSource>(hops), GrainSource::passed_on);
 }
 
 // Delivers the tells in one request from another node to their local receivers, in order. A message
@@ -105,8 +114,7 @@ class TellBatchDelivery {
     }
     GrainSource source = GrainSource::other_node;
     if (!headers.empty() && headers.back().key == kPassedOnHeader) {
-      source =
-          headers.back().value == kLeftoverValue ? GrainSource::left_over : GrainSource::passed_on;
+      source = source_in(headers.back().value);
       headers = headers.first(headers.size() - 1);
     }
     ContextRef context = context_;
@@ -164,6 +172,7 @@ class TellBatchDelivery {
 
   void note_missing(std::string_view receiver) {
     if (!node_.runtime.ports().directory || std::exchange(is_noted_, true)) return;
+    if (grain_) return static_cast<void>(missing_.emplace_back(exact_name(receiver)));
     const auto address = Address::parse(receiver);
     if (!address) return;
     const std::string_view top = top_level_path(address->qualified_name());
