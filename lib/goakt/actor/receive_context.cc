@@ -120,6 +120,16 @@ using internal::CellExtension;
 using internal::extension_of;
 using internal::extension_or_null;
 
+namespace {
+
+// Returns an empty handle if the application has too many. The runtime's own actors go on.
+[[gnu::noinline]] Pid keep_sender(const internal::Cell& receiver, const Pid& sender) {
+  const bool is_of_runtime = receiver.has(internal::kSystemActor | internal::kInternal);
+  return internal::keep_handle(sender).value_or(is_of_runtime ? sender : Pid());
+}
+
+}  // namespace
+
 Pid ReceiveContext::sender() const {
   if (envelope_ == nullptr) return {};
   if (!is_ask()) {
@@ -128,7 +138,7 @@ Pid ReceiveContext::sender() const {
     const internal::Cell* const cell = internal::PidAccess::cell(teller);
     // A reference to `teller` itself would force it from the registers onto the stack.
     if (GOAKT_UNLIKELY(cell != nullptr && cell->has(internal::kRemote)))
-      return internal::keep_handle(internal::sender_of(envelope_->origin));
+      return keep_sender(cell_of(*this), internal::sender_of(envelope_->origin));
     return teller;
   }
   const Pid asker =
@@ -136,7 +146,7 @@ Pid ReceiveContext::sender() const {
   // An ask from another node always has an asker, which stands in if no actor has sent it.
   return internal::PidAccess::cell(asker) == cell_of(*this).system->no_sender
              ? Pid()
-             : internal::keep_handle(asker);
+             : keep_sender(cell_of(*this), asker);
 }
 
 Logger ReceiveContext::log() const {

@@ -23,7 +23,7 @@
   X(forwarders, evicted) \
   X(awaited_children, refused) \
   X(unused_handles, evicted) \
-  X(kept_handles, evicted) \
+  X(kept_handles, refused) \
   X(handles, refused) \
   X(active_grains, evicted) \
   X(busy_grains, refused) \

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -45,13 +46,17 @@ class Kept final : public RemoteRoute {
 
   void command(const Address& actor, RemoteCommand command, Duration,
                std::function<void(Status)> done) override {
-    constexpr const char* kWords[] = {"stop ", "restart ", "reinstate ", "flush "};
+    if (command == RemoteCommand::probe && !is_down)
+      return done(ended.contains(actor.text()) ? Status(fail(ErrorCode::address_not_found))
+                                               : Status());
+    constexpr const char* kWords[] = {"stop ", "restart ", "reinstate ", "flush ", "probe "};
     lines.push_back(kWords[static_cast<std::size_t>(command)] + actor.text() +
                     (done ? " and tell" : ""));
     if (done) done(is_down ? Status(fail(ErrorCode::unreachable)) : Status());
   }
 
   std::vector<std::string> lines;
+  std::set<std::string> ended;  // by their addresses
   bool is_down = false;
 };
 
@@ -272,24 +277,39 @@ TEST_CASE("the sender of a message stays valid however long the message waits") 
   CHECK(f.route->lines == std::vector<std::string>{std::string(kFar) + "sender reply"});
 }
 
-TEST_CASE("handles of the application are evicted only if they fill a quarter of the memory") {
+TEST_CASE("handles of the application last as long as their actors, and further ones are refused") {
   SystemOptions options{.port = 1};
   options.memory.limit = 4 * 30 * HandleTable::kBytesPerHandle;
   options.memory_usage_percent = [] { return 0; };
   Fixture f(std::move(options));
   HandleTable table(f.access, 4);
   std::vector<Pid> kept;
-  const auto keep = [&](int count) {
-    for (int i = 0; i < count; ++i)
-      kept.push_back(RemoteHandles::keep(f.add(table, "kept" + std::to_string(kept.size()))));
-    f.flood(table);
-    f.flood(table);
+  const auto keep = [&] {
+    return RemoteHandles::keep(f.add(table, "kept" + std::to_string(kept.size())));
+  };
+  const auto running_after_flood = [&] {
+    for (int round = 0; round < 4; ++round) f.flood(table);
     return std::ranges::count_if(kept, &Pid::is_running);
   };
-  CHECK(keep(30) == 30);
-  CHECK(keep(10) == 30);
-  CHECK_FALSE(kept.front().is_running());
-  CHECK(kept.back().is_running());
+  while (kept.size() < 34) kept.push_back(keep().value_or(Pid()));
+  CHECK(running_after_flood() == 34);
+  const Result<Pid> refused = keep();
+  REQUIRE_FALSE(refused);
+  CHECK(refused.error().is(ErrorCode::overloaded));
+  CHECK(RemoteHandles::keep(kept.front()));
+
+  SUBCASE("until some have ended") {
+    for (const char* name : {"kept0", "kept7"}) f.route->ended.insert(std::string(kFar) + name);
+    CHECK(running_after_flood() == 32);
+    CHECK_FALSE(kept[7].is_running());
+  }
+  SUBCASE("until their node has been unreachable for long") {
+    f.route->is_down = true;
+    CHECK(running_after_flood() == 34);
+    f.seeded.advance(kDeathWatchLifetime);
+    CHECK(running_after_flood() < 34);
+  }
+  CHECK(keep());
 }
 
 TEST_CASE("a handle changes its route unless it is pinned, and keeps its pins") {

@@ -178,9 +178,9 @@ std::shared_ptr<const void> pin(const Pid& actor) {
   return cell != nullptr && cell->has(kRemote) ? cell->system->hooks.remote->pin(actor) : nullptr;
 }
 
-Pid keep_handle(const Pid& actor) {
+Result<Pid> keep_handle(const Pid& actor) {
   const Cell* const cell = PidAccess::cell(actor);
-  if (cell != nullptr && cell->has(kRemote)) cell->system->hooks.remote->keep(actor);
+  if (cell != nullptr && cell->has(kRemote)) GOAKT_CHECK(cell->system->hooks.remote->keep(actor));
   return actor;
 }
 

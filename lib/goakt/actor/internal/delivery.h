@@ -59,8 +59,9 @@ bool deliver_if_room_or_dead_letter(System& system, const Pid& to, Message& mess
 std::shared_ptr<const void> pin(const Pid& actor);
 
 // Returns its argument. Every handle that may be remote passes it on its way to the application,
-// which can keep a copy for any time. The handle is then not evicted for being idle (HandleTable).
-Pid keep_handle(const Pid& actor);
+// which can keep a copy for any time. The handle then lasts as long as its actor (HandleTable).
+// Error: overloaded.
+Result<Pid> keep_handle(const Pid& actor);
 
 inline bool is_starting(const Pid& actor) {
   const Cell* cell = PidAccess::cell(actor);

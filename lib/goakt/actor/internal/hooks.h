@@ -267,7 +267,7 @@ class RemoteHooks : public Feature {
   // Keeps the handle from being evicted while the result exists. Returns null if it is too late.
   virtual std::shared_ptr<const void> pin(const Pid& actor) = 0;
   // See keep_handle() in delivery.h.
-  virtual void keep(const Pid& actor) = 0;
+  virtual Status keep(const Pid& actor) = 0;
   virtual std::string address_of(const Pid& actor) = 0;
 
   // Takes ownership. Errors: dead, and those of the connection.

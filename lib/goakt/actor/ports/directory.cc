@@ -55,6 +55,10 @@ void RemoteHandles::command(const Pid& actor, RemoteCommand command, Duration ti
     return remote->route->command(remote->address, command, timeout, std::move(done));
   if (command == RemoteCommand::flush)
     return internal::flush_local(actor, timeout, std::move(done));
+  if (command == RemoteCommand::probe)
+    return done(internal::PidAccess::cell(actor)->is(internal::PidAccess::generation(actor))
+                    ? Status()
+                    : fail(ErrorCode::actor_not_found));
   system_.dispatcher.submit(
       ThreadPool::requests, [actor, command, timeout, done = std::move(done)] {
         Status outcome = command == RemoteCommand::stop      ? actor.stop_blocking(timeout)

@@ -4,7 +4,9 @@
 #include "goakt/base/limits.h"
 
 #include <algorithm>
+#include <atomic>
 #include <cstdint>
+#include <optional>
 #include <utility>
 
 namespace goakt {
@@ -16,14 +18,31 @@ constexpr std::size_t kMaxHandleShards = 32;
 constexpr std::size_t kMinHandlesOfShard = 512;
 // A handle that is used once needs two steps, so the table shrinks after a flood.
 constexpr int kHandleEvictionSteps = 4;
+// An actor is probed at most once in this time, which is also the timeout.
+constexpr Duration kHandleProbeInterval = std::chrono::minutes(1);
 
 }  // namespace
+
+struct HandleTable::Probe {
+  enum class Answer : std::uint8_t { alive_or_open, ended, silence };
+
+  // As for a death watch, an actor has ended if its node has been unreachable for long.
+  bool shows_end() const {
+    return answer == Answer::ended ||
+           (answer == Answer::silence && sent - first_unanswered >= kDeathWatchLifetime);
+  }
+
+  TimePoint sent;
+  TimePoint first_unanswered;
+  std::atomic<Answer> answer{Answer::alive_or_open};
+};
 
 HandleTable::HandleTable(const RemoteAccess& runtime, std::size_t capacity, Use use)
     : runtime_(runtime),
       shards_(std::clamp<std::size_t>(capacity / kMinHandlesOfShard, 1, kMaxHandleShards)),
       shard_capacity_(capacity / shards_.size()),
-      use_(use) {}
+      use_(use),
+      kept_(std::make_shared<internal::KeptHandles>(capacity)) {}
 
 Result<Pid> HandleTable::find_or_add(const std::string& key,
                                      const std::function<Result<RemoteActor>()>& make) {
@@ -44,6 +63,7 @@ Result<Pid> HandleTable::find_or_add(const std::string& key,
   GOAKT_TRY(RemoteActor actor, make());
   GOAKT_TRY(const Pid handle,
             runtime_.handles().make_pid(std::move(actor.address), std::move(actor.route)));
+  internal::count_when_kept(handle, kept_);
   shard.queue.push_back({&shard.handles.emplace(key, handle).first->first, now});
   return handle;
 }
@@ -76,7 +96,7 @@ void HandleTable::evict(Shard& shard, TimePoint now) {
     const auto oldest = shard.handles.find(*shard.queue.front().key);
     shard.queue.pop_front();
     if (verdict == Verdict::unknown || internal::is_kept_handle(oldest->second))
-      shard.kept.push_back({&oldest->first, now});
+      shard.kept.push_back({{&oldest->first, now}});
     else if (at_limit(Limit::unused_handles, internal::release_if_unused(oldest->second)))
       shard.handles.erase(oldest);
     else
@@ -85,26 +105,51 @@ void HandleTable::evict(Shard& shard, TimePoint now) {
 }
 
 void HandleTable::evict_kept(Shard& shard, TimePoint now) {
-  const std::size_t capacity = kept_capacity();
-  for (int step = 0; step < kHandleEvictionSteps && shard.kept.size() > capacity; ++step) {
+  const std::size_t usual = kept_capacity() / 2;
+  for (int step = 0; step < kHandleEvictionSteps && shard.kept.size() > usual; ++step) {
     if (now - shard.kept.front().queued < kMinIdleTime) return;
     const auto oldest = shard.handles.find(*shard.kept.front().key);
+    std::shared_ptr<Probe> probe = std::move(shard.kept.front().probe);
     shard.kept.pop_front();
-    if (!at_limit(Limit::kept_handles, internal::release_if_unused(oldest->second))) {
-      shard.kept.push_back({&oldest->first, now});
+    std::optional<RemoteActor> actor = internal::unused_actor(oldest->second);
+    if (actor && probe && probe->shows_end() && internal::release_if_unused(oldest->second)) {
+      shard.handles.erase(oldest);
       continue;
     }
-    shard.handles.erase(oldest);
-    if (!has_warned_.exchange(true))
-      runtime_.options().logger.warn(
-          "handles of remote actors fill a quarter of the memory; the least recently used ones now "
-          "behave as if their actors had stopped");
+    // Another actor may have the address by the time of a use.
+    if (!actor)
+      probe.reset();
+    else if (!probe || now - probe->sent >= kHandleProbeInterval)
+      probe = send_probe(*std::move(actor), probe.get(), now);
+    shard.kept.push_back({{&oldest->first, now}, std::move(probe)});
   }
 }
 
+std::shared_ptr<HandleTable::Probe> HandleTable::send_probe(RemoteActor actor,
+                                                            const Probe* previous,
+                                                            TimePoint now) const {
+  using Answer = Probe::Answer;
+  const bool was_silent = previous != nullptr && previous->answer == Answer::silence;
+  auto probe = std::make_shared<Probe>();
+  probe->sent = now;
+  probe->first_unanswered = was_silent ? previous->first_unanswered : now;
+  const auto on_answer = [probe](const Status& found) {
+    if (found) return;
+    const Error& error = found.error();
+    if (error.is(ErrorCode::actor_not_found) || error.is(ErrorCode::address_not_found))
+      probe->answer = Answer::ended;
+    else if (internal::is_silence(error))
+      probe->answer = Answer::silence;
+  };
+  // A route may use this table.
+  runtime_.tasks().after(Duration::zero(), [actor = std::move(actor), on_answer] {
+    actor.route->command(actor.address, RemoteCommand::probe, kHandleProbeInterval, on_answer);
+  });
+  return probe;
+}
+
 std::size_t HandleTable::kept_capacity() const {
-  const std::uint64_t limit = runtime_.handles().memory_limit();
-  return limit == 0 ? SIZE_MAX : limit / 4 / kBytesPerHandle / shards_.size();
+  return internal::affordable_handles(internal::System::of(runtime_.system())) / shards_.size();
 }
 
 }  // namespace goakt

@@ -8,7 +8,6 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 
-#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -22,14 +21,20 @@
 
 namespace goakt {
 
+namespace internal {
+struct KeptHandles;
+}
+
 // A cache of handles to remote actors, with one handle for each key, such as an address.
 //
 // Handles have no reference counts, so the table cannot know which of them are still in use. Most
 // only stand for the sender or the receiver of a passing message. Above its capacity, the table
 // evicts those that have not been used recently, with the second-chance algorithm, unless
-// RemoteHandles::pin has pinned them or they have sent a message that still waits. The handles that
-// the application has seen (RemoteHandles::keep) do not count. They are evicted in the same way
-// only if they fill a quarter of the node's memory, so that the table has a bound.
+// RemoteHandles::pin has pinned them or they have sent a message that still waits.
+//
+// The handles that the application has seen (RemoteHandles::keep) do not count, and are evicted only
+// if their actors have ended. The table asks for that when they fill an eighth of the node's memory.
+// If they fill a quarter, and its capacity too, the application gets no further ones.
 //
 // An evicted handle behaves as if its actor had stopped, and the next lookup of its key creates a
 // new handle. Handles may outlive the table. Thread-safe; the table is sharded, so different keys
@@ -68,6 +73,14 @@ class GOAKT_INTERNAL_API HandleTable {
     TimePoint queued;
   };
 
+  // A question whether the actor of a kept handle has ended.
+  struct Probe;
+
+  struct KeptCandidate : Candidate {
+    // Null unless one has been sent since the last use of the handle.
+    std::shared_ptr<Probe> probe = {};
+  };
+
   // An independently locked part of the table. All shards have the same capacity.
   struct alignas(64) Shard {
     Mutex mutex;
@@ -75,7 +88,7 @@ class GOAKT_INTERNAL_API HandleTable {
     // Each handle is in one of these, in the order in which they are considered for eviction. A
     // kept handle moves to the second when its turn has come in the first.
     std::deque<Candidate> queue GOAKT_GUARDED_BY(mutex);
-    std::deque<Candidate> kept GOAKT_GUARDED_BY(mutex);
+    std::deque<KeptCandidate> kept GOAKT_GUARDED_BY(mutex);
   };
 
   Shard& shard_of(const std::string& key) {
@@ -84,7 +97,9 @@ class GOAKT_INTERNAL_API HandleTable {
 
   void evict(Shard& shard, TimePoint now) GOAKT_REQUIRES(shard.mutex);
   void evict_kept(Shard& shard, TimePoint now) GOAKT_REQUIRES(shard.mutex);
-  // Returns the number of kept handles that a shard may have.
+  // `previous` may be null.
+  std::shared_ptr<Probe> send_probe(RemoteActor actor, const Probe* previous, TimePoint now) const;
+  // Returns the number of kept handles that fill a shard's part of a quarter of the memory.
   std::size_t kept_capacity() const;
 
   const RemoteAccess runtime_;
@@ -92,7 +107,7 @@ class GOAKT_INTERNAL_API HandleTable {
   const std::size_t shard_capacity_;
   const Use use_;
   WaitingSenders waiting_senders_;
-  std::atomic<bool> has_warned_{false};
+  const std::shared_ptr<internal::KeptHandles> kept_;
 };
 
 }  // namespace goakt

@@ -5,8 +5,12 @@
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/supervision.h"
+#include "goakt/actor/ports/handle_table.h"
+#include "goakt/base/limits.h"
 
+#include <cstdint>
 #include <functional>
+#include <string>
 #include <utility>
 
 namespace goakt::internal {
@@ -19,7 +23,14 @@ struct RemoteHandle final : Actor {
   explicit RemoteHandle(RemoteActor target)
       : actor(std::make_shared<const RemoteActor>(std::move(target))) {}
 
+  ~RemoteHandle() override {
+    if (is_kept && kept) --kept->count;
+  }
+
   bool is_pinned() const { return actor.use_count() > 1 || !detached.expired(); }
+
+  // Forgets the uses so far.
+  bool check_unused() { return !std::exchange(is_used, false) && watches == 0 && !is_pinned(); }
 
   // Returns the previous value of `actor`.
   std::shared_ptr<const RemoteActor> set_route(const std::shared_ptr<RemoteRoute>& route) {
@@ -30,6 +41,7 @@ struct RemoteHandle final : Actor {
   std::shared_ptr<const RemoteActor> actor;
   // The value of `actor` before attach_route(), whose owners still pin the handle.
   std::weak_ptr<const RemoteActor> detached;
+  std::shared_ptr<KeptHandles> kept;  // null unless a table has the handle
   std::size_t watches = 0;
   bool is_used = false;
   bool is_kept = false;
@@ -73,16 +85,33 @@ bool mark_used(const Pid& pid) {
   return exists;
 }
 
+std::size_t affordable_handles(const System& system) {
+  const std::uint64_t limit = system.evictor.memory_limit();
+  return limit == 0 ? SIZE_MAX / 2 : limit / 4 / HandleTable::kBytesPerHandle;
+}
+
+void count_when_kept(const Pid& pid, std::shared_ptr<KeptHandles> kept) {
+  visit_handle(pid, [&](RemoteHandle& handle) { handle.kept = std::move(kept); });
+}
+
 bool is_kept_handle(const Pid& pid) {
   bool is_kept = false;
   visit_handle(pid, [&](RemoteHandle& handle) { is_kept = handle.is_kept; });
   return is_kept;
 }
 
+std::optional<RemoteActor> unused_actor(const Pid& pid) {
+  std::optional<RemoteActor> actor;
+  visit_handle(pid, [&](RemoteHandle& handle) {
+    if (handle.check_unused()) actor = *handle.actor;
+  });
+  return actor;
+}
+
 bool release_if_unused(const Pid& pid) {
   std::unique_ptr<Actor> released;  // destroyed without the lock
   visit_handle(pid, [&](RemoteHandle& handle) {
-    if (std::exchange(handle.is_used, false) || handle.watches != 0 || handle.is_pinned()) return;
+    if (!handle.check_unused()) return;
     Cell& cell = *PidAccess::cell(pid);
     released.reset(std::exchange(cell.actor, nullptr));
     cell.system->cells.release(cell);
@@ -141,9 +170,29 @@ std::shared_ptr<const void> Remotes::pin(const Pid& actor) {
   return remote_actor(actor);
 }
 
-void Remotes::keep(const Pid& actor) {
-  // The use saves it from an eviction that has just found that it is not kept.
-  visit_handle(actor, [](RemoteHandle& handle) { handle.is_kept = handle.is_used = true; });
+Status Remotes::keep(const Pid& actor) {
+  std::size_t limit = 0;
+  bool is_refused = false;
+  visit_handle(actor, [&](RemoteHandle& handle) {
+    // The use saves it from an eviction that has just found that it is not kept.
+    handle.is_used = true;
+    if (!handle.is_kept && handle.kept) {
+      limit = affordable_handles(system_) + handle.kept->allowance;
+      is_refused = at_limit(Limit::kept_handles, handle.kept->count >= limit);
+      if (!is_refused) ++handle.kept->count;
+    }
+    handle.is_kept = !is_refused;
+  });
+  if (!is_refused) return {};
+  Error error = Error(ErrorCode::overloaded,
+                      "no handle to " + actor.path() + " can be given out: the application has " +
+                          std::to_string(limit) + " handles to remote actors, which is the limit")
+                    .with_hint("reply with ctx.response(), address actors by their names, or give "
+                               "the node more memory");
+  if (!has_refused_handle_.exchange(true))
+    system_.options.logger.log(LogLevel::error, "new handles to remote actors are refused, also in ctx.sender()",
+                               error);
+  return unexpected(std::move(error));
 }
 
 std::string Remotes::address_of(const Pid& actor) {

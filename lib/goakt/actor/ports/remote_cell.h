@@ -7,6 +7,8 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/ports/remote_watches.h"
 
+#include <atomic>
+#include <cstddef>
 #include <memory>
 #include <optional>
 #include <string>
@@ -29,7 +31,7 @@ class Remotes final : public RemoteHooks {
   void on_stopped() override { callback_asks.close(); }
 
   std::shared_ptr<const void> pin(const Pid& actor) override;
-  void keep(const Pid& actor) override;
+  Status keep(const Pid& actor) override;
   std::string address_of(const Pid& actor) override;
   Status deliver(const Pid& to, Envelope* message, Refused then) override;
   void command(const Pid& actor, Command command, Duration timeout,
@@ -46,11 +48,24 @@ class Remotes final : public RemoteHooks {
 
  private:
   System& system_;
+  std::atomic<bool> has_refused_handle_{false};
 };
 
 inline Remotes& remotes_of(const System& system) {
   return static_cast<Remotes&>(*system.hooks.remote);
 }
+
+// The handles of one HandleTable that have passed keep_handle().
+struct KeptHandles {
+  explicit KeptHandles(std::size_t further) : allowance(further) {}
+
+  // So many are allowed in addition to affordable_handles().
+  const std::size_t allowance;
+  std::atomic<std::size_t> count{0};
+};
+
+// Returns the number of handles that fill a quarter of the node's memory.
+std::size_t affordable_handles(const System& system);
 
 // The name of the actor must be valid.
 Pid make_remote_handle(System& system, RemoteActor actor);
@@ -70,10 +85,17 @@ Status send_or_dead_letter(System& system, RemoteRoute& route, const Address& to
 // evicted.
 bool mark_used(const Pid& pid);
 
+// For a new handle, which then counts there from keep_handle() to its end.
+void count_when_kept(const Pid& pid, std::shared_ptr<KeptHandles> kept);
+
 // Returns true if the handle has passed keep_handle().
 bool is_kept_handle(const Pid& pid);
 
-// Ends a remote handle and returns true, unless it is pinned or has been used since the last call.
+// Returns the actor of a handle, unless that is pinned or has been used since the last call of this
+// function or the next one. Does not count as a use.
+std::optional<RemoteActor> unused_actor(const Pid& pid);
+
+// Ends a remote handle and returns true, on the same condition.
 bool release_if_unused(const Pid& pid);
 
 // See HandleTable::detach and HandleTable::attach.

@@ -27,7 +27,7 @@ std::shared_ptr<const RemoteActor> RemoteHandles::pin(const Pid& pid) {
   return internal::remote_actor(pid);
 }
 
-Pid RemoteHandles::keep(const Pid& pid) {
+Result<Pid> RemoteHandles::keep(const Pid& pid) {
   return internal::keep_handle(pid);
 }
 
@@ -54,10 +54,6 @@ std::string RemoteHandles::activation_of(const Pid& actor) {
 
 std::size_t RemoteHandles::remote_watchers() const {
   return remotes_of(system_).watches.remote_watchers();
-}
-
-std::uint64_t RemoteHandles::memory_limit() const {
-  return system_.evictor.memory_limit();
 }
 
 void RemoteHandles::unwatch(const Pid& actor, const Pid& watcher) const {

@@ -33,6 +33,8 @@ enum class RemoteCommand : std::uint8_t {
   reinstate,
   // Ends when all earlier tells are in the actor's mailbox, wherever it has moved meanwhile.
   flush,
+  // Fails with actor_not_found or address_not_found if the actor has ended.
+  probe,
 };
 
 // Creates the handles through which an actor system refers to the actors of other nodes. It also
@@ -51,9 +53,9 @@ class GOAKT_INTERNAL_API RemoteHandles {
   [[nodiscard]] Result<Pid> make_pid(Address address, std::shared_ptr<RemoteRoute> route) const;
   // Keeps a handle from being evicted while the result exists. Returns null for a local actor.
   static std::shared_ptr<const RemoteActor> pin(const Pid& pid);
-  // Returns its argument, which is then not evicted for being idle. Call it for each handle that
-  // the application gets.
-  static Pid keep(const Pid& pid);
+  // Returns its argument, which is then not evicted while its actor lives. Call it for each handle
+  // that the application gets. Error: overloaded.
+  [[nodiscard]] static Result<Pid> keep(const Pid& pid);
   // For caches of handles. Returns true if the actor's address still leads to this handle: a local
   // actor accepts messages and is not moving, or a remote handle has not been evicted. For the
   // latter, this counts as a use.
@@ -77,8 +79,6 @@ class GOAKT_INTERNAL_API RemoteHandles {
   void node_left(const std::string& node) const;
   // Returns the number of watches that actors of other nodes have on actors of this one.
   std::size_t remote_watchers() const;
-  // Returns the bytes that the node may use, or zero if it does not measure its memory.
-  std::uint64_t memory_limit() const;
 
  private:
   internal::System& system_;

@@ -27,11 +27,6 @@ Address probe_address(const Address& actor) {
   return Address::parse(node + "/GoAktProbe").value_or(actor);
 }
 
-// Any other error shows that a process has the port.
-bool is_silence(const Error& error) {
-  return error.is(ErrorCode::unreachable) || error.is(ErrorCode::request_timeout);
-}
-
 // Nothing would report the end of the actor, so it counts as ended, as when its node has failed.
 void on_watch_failed(const Pid& actor, const Pid& watcher, const Error& error) {
   if (error.is(ErrorCode::actor_not_found)) return notify_missing(actor, watcher);
@@ -42,6 +37,10 @@ void on_watch_failed(const Pid& actor, const Pid& watcher, const Error& error) {
 }
 
 }  // namespace
+
+bool is_silence(const Error& error) {
+  return error.is(ErrorCode::unreachable) || error.is(ErrorCode::request_timeout);
+}
 
 void RemoteWatches::add(const Pid& watcher) {
   MutexLock lock(mutex_);

@@ -4,6 +4,7 @@
 #include "goakt/actor/pid.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
 
 #include <cstddef>
 #include <functional>
@@ -82,5 +83,8 @@ std::string remote_node_of(const Pid& actor);
 // watcher gets Terminated.
 void send_watch(const Pid& actor, const Pid& watcher, std::string_view activation = {});
 void send_unwatch(const Pid& actor, const Pid& watcher);
+
+// For the error of a request to a node. Any other error shows that a process has the port.
+bool is_silence(const Error& error);
 
 }  // namespace goakt::internal

@@ -104,7 +104,7 @@ void StandIn::command(const Address& /*actor*/, RemoteCommand command, Duration 
     return elsewhere.route->command(elsewhere.address, command, timeout, std::move(done));
   if (child) return RemoteHandles(system_).command(child, command, timeout, std::move(done));
   if (!done) return;
-  if (command == RemoteCommand::flush) return done({});
+  if (command == RemoteCommand::flush || command == RemoteCommand::probe) return done({});
   done(fail(ErrorCode::actor_not_found, "its parent has not spawned it again since their move"));
 }
 

@@ -274,7 +274,7 @@ void RemoteEndpoint::command(const Address& actor, RemoteCommand command, Durati
                       done = std::move(done)](Status status) {
     // A command for an actor that does not exist succeeds, as in GoAkt.
     if (!status && status.error().is(ErrorCode::address_not_found) &&
-        command != RemoteCommand::flush)
+        command != RemoteCommand::flush && command != RemoteCommand::probe)
       status = {};
     if (done) return done(std::move(status));
     if (!status)
@@ -283,6 +283,7 @@ void RemoteEndpoint::command(const Address& actor, RemoteCommand command, Durati
   };
   switch (command) {
     case RemoteCommand::flush:
+    case RemoteCommand::probe:
       return flush_actor(actor, timeout, ended);
     case RemoteCommand::stop:
       return request(request_about<internalpb::RemoteStopRequest>(actor, host_, port_), &metadata,

@@ -165,7 +165,10 @@ void NamedRoute::command(const Address&, RemoteCommand command, Duration timeout
   if (command == RemoteCommand::flush) return flush(timeout, std::move(done));
   resolver_->start(find(), [resolver = resolver_, command, timeout,
                             done = std::move(done)](Result<Receiver> actor) mutable {
-    if (actor)
+    // The address may be outdated, so its node could deny an actor that has moved.
+    if (actor && command == RemoteCommand::probe)
+      done({});
+    else if (actor)
       send_command(resolver->runtime(), *actor, command, timeout, std::move(done));
     else if (done)
       done(unexpected(std::move(actor).error()));
