@@ -65,6 +65,8 @@ struct Belongings {
   std::string suspension = {};
   // For a whole tree: the paths of other moving actors whose old mailboxes may have its tells.
   std::vector<std::string> moving_receivers = {};
+  // For a whole tree: it has started in an outage of the database, and has yet to read its row.
+  bool has_unread_row = false;
 
   // Returns an upper bound of their size in a request.
   std::size_t bytes() const {

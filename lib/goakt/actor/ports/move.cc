@@ -169,6 +169,8 @@ Status save_and_stop(Cell& cell, TreeAtRest& at_rest) {
   tree.belongings.has_backlog = cell.depth() != 0 && !tree.descendants.empty();
   tree.belongings.moving_receivers =
       moves_of(*cell.system).sent_tells.moving_receivers_of(tree.name);
+  if (const auto& stored = cell.system->hooks.stored)
+    tree.belongings.has_unread_row = stored->has_unread_row(tree.name);
   departure.topics = topics_of_tree(tree.belongings, tree.descendants);
   GOAKT_CHECK(departure.tree.review(tree));
   // Otherwise the snapshot is that of the last attempt, and has the flow already.

@@ -4,6 +4,7 @@
 #include "goakt/base/result.h"
 
 #include <memory>
+#include <string>
 #include <string_view>
 
 namespace goakt {
@@ -37,6 +38,8 @@ class StoredHooks {
   // A top-level actor is being spawned. Returns null unless it may be stored.
   virtual std::shared_ptr<StoredStart> prepare(const Pid& actor) = 0;
   virtual void on_child_started(const Pid& child) = 0;
+  // Returns true if that tree runs without the state that the database may have for it.
+  virtual bool has_unread_row(const std::string& name) = 0;
   // Unless the end is final, the actor continues on another node or in another process.
   virtual void on_ended(std::string_view path, bool is_final) = 0;
 };

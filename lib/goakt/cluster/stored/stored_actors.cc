@@ -98,6 +98,17 @@ void StoredActors::on_child_started(const Pid& child) {
   });
 }
 
+bool StoredActors::has_unread_row(const std::string& name) {
+  bool is_unread = false;
+  if (has_stored_)
+    strand_->run([&] {
+      const RowWriter::Tree* const tree = writer_->find(name);
+      // catch_up() lets a tree go that is about to start again from its row.
+      is_unread = tree == nullptr || tree->is_unread;
+    });
+  return is_unread;
+}
+
 void StoredActors::on_ended(std::string_view path, bool is_final) {
   if (!has_stored_) return;
   const std::string name(top_level_path(path));

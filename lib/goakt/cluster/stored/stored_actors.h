@@ -125,6 +125,7 @@ class GOAKT_INTERNAL_API StoredActors final : public internal::StoredHooks {
 
   std::shared_ptr<internal::StoredStart> prepare(const Pid& actor) override;
   void on_child_started(const Pid& child) override;
+  bool has_unread_row(const std::string& name) override;
   void on_ended(std::string_view path, bool is_final) override;
 
  private:

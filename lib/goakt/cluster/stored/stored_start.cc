@@ -52,12 +52,6 @@ std::map<std::string, Descendant> children_from_outside(const std::vector<Descen
   return children;
 }
 
-bool has_snapshots(const Arrival& arrival) {
-  return arrival.snapshot || std::ranges::any_of(arrival.descendants, [](const Descendant& one) {
-           return one.snapshot.has_value();
-         });
-}
-
 // Returns the snapshots of an arrival as the state of a row, or nothing if there are none.
 std::optional<std::string> snapshots_in(const Arrival& arrival) {
   SavedTree tree{arrival.snapshot};
@@ -92,10 +86,7 @@ class StoredActors::Start final : public internal::StoredStart,
     tree_.children = children_from_outside(arrival->descendants);
     if (arrival->is_foreign) return;
     keep_checkpoint();
-    // It may have started during this outage, so that its row has snapshots which nobody has used.
-    // Those that it has brought are newer than any in its row.
-    tree_.is_unread =
-        interval_ == Duration::zero() && !has_snapshots(*arrival) && !stored_.deps_.health();
+    tree_.is_unread = arrival->belongings.has_unread_row;
     const std::uint64_t probation = probation_of(*stored_.deps_.system);
     if (probation == 0 || !may_return_to_snapshot(actor)) return;
     if (std::optional<std::string> previous = snapshots_in(*arrival)) {

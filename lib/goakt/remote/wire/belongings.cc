@@ -58,10 +58,11 @@ void write_belongings(const Belongings& belongings, internalpb::MovingBelongings
   for (const std::string& path : belongings.moving_receivers) to.add_moving_receivers(path);
   to.set_has_backlog(belongings.has_backlog);
   to.set_suspension(belongings.suspension);
+  to.set_has_unread_row(belongings.has_unread_row);
 }
 
 Belongings read_belongings(const internalpb::MovingBelongings& from) {
-  Belongings belongings{.has_backlog = from.has_backlog(), .suspension = from.suspension()};
+  Belongings belongings{.has_backlog = from.has_backlog(), .suspension = from.suspension(), .has_unread_row = from.has_unread_row()};
   for (const auto& timer : from.timers()) belongings.timers.push_back(read_moving_timer(timer));
   for (const auto& schedule : from.schedules())
     belongings.schedules.push_back(read_moving_timer(schedule));
