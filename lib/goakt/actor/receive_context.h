@@ -203,8 +203,8 @@ class GOAKT_API ReceiveContext {
     return std::move(*static_cast<M*>(envelope_->value()));
   }
 
-  // Returns the sender, or an empty handle if the message was not sent by an actor. It is also empty
-  // for a new remote sender while the node is at its limit `kept_handles`.
+  // Returns the sender, or an empty handle if the message was not sent by an actor. It is also
+  // empty for a new remote sender while the node is at its limit `kept_handles`.
   Pid sender() const;
 
   // Returns the handle of the actor that handles the message.

@@ -409,7 +409,8 @@ GOAKT_KEY(kNatsTlsKey, "nats.tls.key", text, .form = Form::file, .reload = true,
 GOAKT_KEY(kStateEngine, "state.engine", text, .default_value = "sqlite",
           .choices = "sqlite|postgres",
           .doc = "database of the durable grains; postgres is the default if state.postgres.url is "
-                 "set; a node without durable kinds opens one only if this or a location is set")
+                 "set; a node without durable kinds opens one only if this, a location or, "
+                 "outside a cluster, data.dir is set")
 GOAKT_KEY(kStateSqlitePath, "state.sqlite.path", text, .form = Form::path,
           .doc = "SQLite file, which all members of a cluster must share; empty: state.db in "
                  "data.dir (not allowed in a cluster)")

@@ -85,7 +85,10 @@ Result<std::unique_ptr<storage::Connection>> check_store(const storage::EngineOp
 }  // namespace
 
 bool needs_state_engine(const config::Settings& settings, const Kinds& kinds) {
-  return !config::is_auto(settings, config::kStateEngine) ||
+  // The programs of a user share the automatic directory, and would start each other's actors.
+  const bool keeps_actors_alone =
+      settings.get(config::kDataDir) != "auto" && !config::topology_of(settings).is_cluster;
+  return keeps_actors_alone || !config::is_auto(settings, config::kStateEngine) ||
          settings.get(config::kStateEngine) == "postgres" ||
          !settings.get(config::kStateSqlitePath).empty() ||
          std::ranges::any_of(kinds.all(),

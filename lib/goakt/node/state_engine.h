@@ -21,7 +21,8 @@ namespace goakt::node {
 
 class KnownStore;
 
-// Returns true if a kind is durable, or if a setting names an engine or a database.
+// Returns true if a kind is durable, if a setting names an engine or a database, or if the node is
+// standalone and a setting names its data.dir.
 GOAKT_INTERNAL_API bool needs_state_engine(const config::Settings& settings, const Kinds& kinds);
 
 // Error: invalid_argument if the node needs an engine, and other members could not share it.

@@ -232,7 +232,8 @@ class Network {
     if (const auto former = std::exchange(predecessor_, {}); former && former != home_)
       predecessor = address_on(*former, grain());
     const GrainAccess grains(system(home_));
-    grains.post(grain(), [grains, predecessor] { CHECK(grains.activate(grain(), {}, predecessor)); });
+    grains.post(grain(),
+                [grains, predecessor] { CHECK(grains.activate(grain(), {}, predecessor)); });
     return home_;
   }
 

@@ -616,8 +616,10 @@ TEST_CASE("a grain that moves again keeps its name until its predecessor's lefto
   const RemoteAccess runtime(*stage.system);
   runtime.accept_tell(SpeakerId("a"), Message::of(Say{"1"}), {}, GrainSource::left_over);
   bool is_answered = false;
-  runtime.ask_async(GrainId("speaker/a"), Message::make<FlushGrain>(FlushGrain::Purpose::leftovers, GrainSource::left_over),
-                    {}, 5s, [&](const Result<Message>& reply) { is_answered = reply.has_value(); });
+  runtime.ask_async(
+      GrainId("speaker/a"),
+      Message::make<FlushGrain>(FlushGrain::Purpose::leftovers, GrainSource::left_over), {}, 5s,
+      [&](const Result<Message>& reply) { is_answered = reply.has_value(); });
   stage.system.run();
   CHECK(is_answered);
 

@@ -130,10 +130,11 @@ void Grains::await_leftovers(const GrainId& id, const Address& predecessor) {
     std::ranges::stable_partition(
         queue.messages, [](const Waiting& one) { return one.source == GrainSource::left_over; });
   };
-  begin_flush({id,
-               predecessor,
-               {Purpose::leftovers, GrainSource::left_over, std::string(node_prefix_of(predecessor))},
-               [this, id, end] { end_flush(id, end); }});
+  begin_flush(
+      {id,
+       predecessor,
+       {Purpose::leftovers, GrainSource::left_over, std::string(node_prefix_of(predecessor))},
+       [this, id, end] { end_flush(id, end); }});
 }
 
 bool Grains::awaits_leftovers(const GrainId& id) {
@@ -156,13 +157,11 @@ void Grains::follow_tells(const Address& grain, const std::set<std::string_view>
 }
 
 void Grains::begin_arrival_flush(const GrainId& id, const Address& grain, Holds holds) {
-  begin_flush({id,
-               grain,
-               {Purpose::arrival},
-               [this, id, grain, holds = std::move(holds)]() mutable {
-                 holds.clear();
-                 end_arrival_flush(id, grain);
-               }});
+  begin_flush(
+      {id, grain, {Purpose::arrival}, [this, id, grain, holds = std::move(holds)]() mutable {
+         holds.clear();
+         end_arrival_flush(id, grain);
+       }});
 }
 
 void Grains::end_arrival_flush(const GrainId& id, const Address& grain) {

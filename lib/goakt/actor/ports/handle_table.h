@@ -32,9 +32,9 @@ struct KeptHandles;
 // evicts those that have not been used recently, with the second-chance algorithm, unless
 // RemoteHandles::pin has pinned them or they have sent a message that still waits.
 //
-// The handles that the application has seen (RemoteHandles::keep) do not count, and are evicted only
-// if their actors have ended. The table asks for that when they fill an eighth of the node's memory.
-// If they fill a quarter, and its capacity too, the application gets no further ones.
+// The handles that the application has seen (RemoteHandles::keep) do not count, and are evicted
+// only if their actors have ended. The table asks for that when they fill an eighth of the node's
+// memory. If they fill a quarter, and its capacity too, the application gets no further ones.
 //
 // An evicted handle behaves as if its actor had stopped, and the next lookup of its key creates a
 // new handle. Handles may outlive the table. Thread-safe; the table is sharded, so different keys

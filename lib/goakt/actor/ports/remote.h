@@ -69,8 +69,8 @@ class RemoteRoute {
   virtual Status deliver(const Address& to, Envelope* message) = 0;
 
   // As deliver(), for a message that this node has accepted earlier and held back. Its sender
-  // cannot react to back-pressure any more, so limits of queues do not apply. A tell arrives with the
-  // next_hop() of its source.
+  // cannot react to back-pressure any more, so limits of queues do not apply. A tell arrives with
+  // the next_hop() of its source.
   virtual Status pass_on(const Address& to, Envelope* message, GrainSource) {
     return deliver(to, message);
   }

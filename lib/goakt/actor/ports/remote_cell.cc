@@ -187,11 +187,12 @@ Status Remotes::keep(const Pid& actor) {
   Error error = Error(ErrorCode::overloaded,
                       "no handle to " + actor.path() + " can be given out: the application has " +
                           std::to_string(limit) + " handles to remote actors, which is the limit")
-                    .with_hint("reply with ctx.response(), address actors by their names, or give "
-                               "the node more memory");
+                    .with_hint(
+                        "reply with ctx.response(), address actors by their names, or give "
+                        "the node more memory");
   if (!has_refused_handle_.exchange(true))
-    system_.options.logger.log(LogLevel::error, "new handles to remote actors are refused, also in ctx.sender()",
-                               error);
+    system_.options.logger.log(
+        LogLevel::error, "new handles to remote actors are refused, also in ctx.sender()", error);
   return unexpected(std::move(error));
 }
 

@@ -62,7 +62,9 @@ void write_belongings(const Belongings& belongings, internalpb::MovingBelongings
 }
 
 Belongings read_belongings(const internalpb::MovingBelongings& from) {
-  Belongings belongings{.has_backlog = from.has_backlog(), .suspension = from.suspension(), .has_unread_row = from.has_unread_row()};
+  Belongings belongings{.has_backlog = from.has_backlog(),
+                        .suspension = from.suspension(),
+                        .has_unread_row = from.has_unread_row()};
   for (const auto& timer : from.timers()) belongings.timers.push_back(read_moving_timer(timer));
   for (const auto& schedule : from.schedules())
     belongings.schedules.push_back(read_moving_timer(schedule));
