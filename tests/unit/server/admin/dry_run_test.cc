@@ -87,6 +87,9 @@ const std::map<std::string, Sample>& samples() {
       {"PATCH /v1/nodes/{node}", {"/v1/nodes/self", R"({"weight":7,"logLevel":"error"})"}},
       {"POST /v1/nodes/{node}/ping", {"/v1/nodes/self/ping", ""}},
       {"POST /v1/nodes/{node}/reload", {"/v1/nodes/self/reload", ""}},
+      {"POST /v1/state/prune", {"/v1/state/prune", "{}"}},
+      {"POST /v1/state/reassign", {"/v1/state/reassign", "{}"}},
+      {"POST /v1/state/acknowledge-loss", {"/v1/state/acknowledge-loss", "{}"}},
       {"POST /v1/debug/bundle", {"/v1/debug/bundle", ""}},
       {"POST /v1/trace", {"/v1/trace", R"({"actor":"a"})"}},
   };
@@ -99,9 +102,12 @@ const std::map<std::string, std::string>& refusals() {
       {"POST /v1/operations/{id}/cancel", "operation-not-found"},
       {"POST /v1/quarantine/{name}/release", "actor-not-found"},
       {"DELETE /v1/data/{key}", "not-found"},
-      {"DELETE /v1/projections/{name}", "feature-disabled"},
-      {"POST /v1/projections/{name}/reset", "feature-disabled"},
-      {"POST /v1/projections/{name}/skip", "feature-disabled"},
+      {"DELETE /v1/projections/{name}", "not-found"},
+      {"POST /v1/projections/{name}/reset", "not-found"},
+      {"POST /v1/projections/{name}/skip", "invalid-argument"},
+      {"POST /v1/state/backup", "invalid-argument"},
+      {"PUT /v1/state/actors/{id}", "invalid-argument"},
+      {"POST /v1/state/actors/{id}/erase", "invalid-argument"},
       {"POST /v1/grains/{kind}/{name}/activate", "kind-not-found"},
       {"POST /v1/grains/{kind}/{name}/ask", "kind-not-found"},
       {"POST /v1/grains/{kind}/{name}/deactivate", "not-found"},
@@ -154,8 +160,7 @@ TEST_CASE("with dryRun every changing route returns its plan or a problem, and c
     } else {
       const auto details = refusals().find(name);
       CHECK(response.status >= 400);
-      const char* const usual =
-          route.path.starts_with("/v1/state") ? "feature-disabled" : "not-clustered";
+      const char* const usual = route.path.starts_with("/v1/state") ? "not-found" : "not-clustered";
       CHECK(
           contains(response.body, (details == refusals().end() ? usual : details->second) + "\""));
     }
