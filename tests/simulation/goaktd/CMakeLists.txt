@@ -73,6 +73,8 @@ goakt_planted_fault(fenced-too-early cluster/members/split_brain/resolver_node.c
   "now - voter->answered >= timeout + interval" "true" --split-with-lease-in-etcd)
 goakt_planted_fault(fenced-without-votes cluster/members/split_brain/split_brain_resolver.cc
   "node_.wins(confirms)" "true" --even-split)
+goakt_planted_fault(majority-waits-for-gossip cluster/members/split_brain/arbitration.cc
+  "suspect.counts()" "false" --repeated-cuts-of-zones)
 goakt_planted_fault(lease-for-all cluster/members/split_brain/etcd_arbitration.cc
   "written && written->applied" "written.has_value()" --split-with-lease-in-etcd)
 goakt_planted_fault(support-without-deadline cluster/members/split_brain/resolver_node.cc

@@ -1,6 +1,7 @@
 // The loss of all nodes of a node zone.
 
 #include "tests/simulation/goaktd/actors.h"
+#include "tests/simulation/goaktd/os/network.h"
 #include "tests/simulation/goaktd/scenarios.h"
 
 #include <chrono>
@@ -40,6 +41,21 @@ void loss_of_zone(Deployment& cluster) {
   within(90s, "the cluster is healthy", [&] { return cluster.unhealthy(cluster.nodes()); });
 }
 
+// Gossip alone can take twice as long, because each member probes one other at a time.
+void repeated_cuts(Deployment& cluster) {
+  actors::spawn_assortment(cluster.nodes());
+  for (int round = 0; round < 2; ++round) {
+    const Nodes zone = cluster.zone_of(*pick(cluster.nodes()));
+    Nodes survivors = cluster.nodes();
+    for (Node* const node : zone) std::erase(survivors, node);
+    os::sleep_up_to(3s);
+    separate(zone, survivors);
+    within(8s, "the other zones run all actors", [&] { return actors::missing(survivors); });
+    os::Network::instance().heal();
+    within(60s, "the cluster is healthy", [&] { return cluster.unhealthy(cluster.nodes()); });
+  }
+}
+
 }  // namespace
 
 std::vector<Scenario> zone_scenarios() {
@@ -48,7 +64,10 @@ std::vector<Scenario> zone_scenarios() {
             .nodes = 6,
             .flags = {"--cluster.replica-count=2"},
             .zones = 3},
-           loss_of_zone}};
+           loss_of_zone},
+          {"repeated-cuts-of-zones",
+           {.topology = Topology::majority, .nodes = 9, .zones = 3},
+           repeated_cuts}};
 }
 
 }  // namespace sim::goaktd

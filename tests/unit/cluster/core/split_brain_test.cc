@@ -173,6 +173,20 @@ TEST_CASE("gossip is told of a process that has provably ended") {
   CHECK(members.declared_dead == std::set<std::size_t>{0});
 }
 
+TEST_CASE("the majority tells gossip of members that none of it has heard for six seconds") {
+  Members members(5);
+  members.cut({0}, {4});
+  members.run_for(10s);
+  CHECK(members.declared_dead.empty());
+  members.cuts.clear();
+  members.run_for(2s);
+  members.cut({0, 1, 2}, {3, 4});
+  CHECK(members.run_for(4600ms) == "aaapp");
+  CHECK(members.declared_dead.empty());
+  members.run_for(2s);
+  CHECK(members.declared_dead == std::set<std::size_t>{3, 4});
+}
+
 TEST_CASE("a late response of a process that has ended stops no actors") {
   Members members(2);
   members[0].close();

@@ -16,6 +16,29 @@ bool Arbitration::may_found_cluster(bool has_operator_fence) const {
   });
 }
 
+bool Arbitration::suspects(const Voter& voter) const {
+  return node_.is_active() && voter.has_resolver && voter.contact <= node_.now - node_.timeout;
+}
+
+// Gossip is no faster, so a side that has paused keeps the time to resume if the network heals. A
+// node that has yet to respond may only be busy with its handshakes.
+bool Arbitration::gives_up(const Voter& suspect) const {
+  return suspect.counts() && node_.now - suspect.answered >= node_.timeout + 2 * node_.interval;
+}
+
+std::vector<MemberProcess> Arbitration::lost_members() const {
+  std::vector<MemberProcess> result;
+  for (const Voter& lost : node_.voters) {
+    const auto confirms = [&](const Voter& observer) {
+      return suspects(observer) || std::ranges::count(observer.response.silent, lost.key) != 0;
+    };
+    if (lost.is_member() && lost.is_present() && suspects(lost) && gives_up(lost) &&
+        node_.voters.all_members(confirms))
+      result.push_back(lost.process);
+  }
+  return result;
+}
+
 void Arbitration::take(const LeaseFacts& facts) {
   if (!node_.has_lease) arbiter_since_ = node_.now;
   facts_ = facts;

@@ -46,10 +46,11 @@ class GOAKT_INTERNAL_API Arbitration {
   virtual bool may_fence(const Voter&) const { return true; }
 
   // Returns true if the others should be asked whether the member is silent, even if it is present.
-  virtual bool suspects(const Voter&) const { return false; }
+  virtual bool suspects(const Voter& voter) const;
 
-  // Returns the members that gossip should report as failed at once.
-  virtual std::vector<MemberProcess> lost_members() const { return {}; }
+  // Returns the members that gossip should report as failed at once, because no member that
+  // responds hears them. Gossip alone needs the longer, the more members it has lost.
+  std::vector<MemberProcess> lost_members() const;
 
   // Returns true if the same holds for one that an active member has fenced.
   virtual bool is_lost_by_fence(const Voter&) const { return false; }
@@ -64,6 +65,9 @@ class GOAKT_INTERNAL_API Arbitration {
   using Bid = ClusterReport::Bid;
 
   virtual Bid bid() const { return bid_of_side(Duration()); }
+
+  // Returns true if this node has waited long enough for a member that it suspects.
+  virtual bool gives_up(const Voter& suspect) const;
 
   // The larger side bids first. `margin` adds to its head start.
   Bid bid_of_side(Duration margin) const;

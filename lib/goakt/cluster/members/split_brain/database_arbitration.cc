@@ -64,22 +64,6 @@ class DatabaseArbitration final : public Arbitration {
     return node_.has_lease && voter.contact <= node_.now - node_.timeout;
   }
 
-  // Gossip needs up to a minute if few members are left to confirm its suspicions.
-  std::vector<MemberProcess> lost_members() const override {
-    std::vector<MemberProcess> result;
-    // A node that was frozen misses all others until it has sent a round of heartbeats.
-    if (!node_.has_lease || node_.now - arbiter_since_ < node_.interval) return result;
-    for (const Voter& lost : node_.voters) {
-      const auto confirms = [&](const Voter& observer) {
-        return suspects(observer) || std::ranges::count(observer.response.silent, lost.key) != 0;
-      };
-      if (lost.is_member() && lost.is_present() && suspects(lost) && node_.is_silent(lost.key) &&
-          node_.voters.all_members(confirms))
-        result.push_back(lost.process);
-    }
-    return result;
-  }
-
   // If most members are lost, gossip may have told only these of the arbiter's declaration.
   bool is_lost_by_fence(const Voter& fenced) const override {
     return fenced.is_present() && node_.is_silent(fenced.key);
@@ -96,6 +80,11 @@ class DatabaseArbitration final : public Arbitration {
   }
 
  private:
+  bool gives_up(const Voter& suspect) const override {
+    // A node that was frozen misses all others until it has sent a round of heartbeats.
+    return node_.now - arbiter_since_ >= node_.interval && node_.is_silent(suspect.key);
+  }
+
   Bid bid() const override {
     // The margin is for a bid that waits for a tick.
     if (has_actors(node_.state)) return bid_of_side(node_.interval / 4);
