@@ -190,6 +190,31 @@ TEST_CASE("the store in the distributed map satisfies the contract with three me
   store_contract::check(store, cluster[1], pass, 3s);
 }
 
+TEST_CASE("a member finds the guard of a write in its backup, until the guard is removed") {
+  Cluster cluster(2);
+  int writes = 0;
+  const auto count_finders = [&] {
+    int finders = 0;
+    for (std::size_t member = 0; member < cluster.size(); ++member) {
+      const std::string key = "key-" + std::to_string(writes++);
+      const auto written = wait<StoreWrite>(
+          [&](auto done) { cluster[member].put_guarded(key, "value", 0, "guard", done); });
+      REQUIRE((written && written->applied));
+      CHECK(written->guard != StoreWrite::Guard::missing);
+      if (written->guard == StoreWrite::Guard::present) ++finders;
+    }
+    return finders;
+  };
+  CHECK(count_finders() == 0);
+  const auto guard =
+      wait<StoreWrite>([&](auto done) { cluster[0].create("guard", "exists", {}, done); });
+  REQUIRE(guard);
+  CHECK(count_finders() == 1);
+  REQUIRE(
+      wait<StoreWrite>([&](auto done) { cluster[1].remove("guard", guard->entry.version, done); }));
+  CHECK(count_finders() == 0);
+}
+
 TEST_CASE("a partition that is larger than a reply is listed in pages") {
   Cluster cluster(2);
   const std::string value(dmap::kListPageBytes * 3 / 4, 'x');

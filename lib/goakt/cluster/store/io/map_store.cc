@@ -220,6 +220,24 @@ void MapStore::replace(std::string key, std::string value, Expected expected,
          });
 }
 
+// A backup expires no later than its entry, and a removal begins with the backups. It skips only
+// those of members that count as failed, whose calls MapStoreOptions::check refuses.
+void MapStore::put_guarded(std::string key, std::string value, Expected expected, std::string guard,
+                           Callback<StoreWrite> done) {
+  if (!guard.empty())
+    done = [this, request = dmap::encode_request({"dm.getentry", kMapName, guard, "RC"}),
+            done = std::move(done)](Result<StoreWrite> written) mutable {
+      if (!written || !written->applied) return done(std::move(written));
+      call_encoded(std::move(request), options_.read_timeout,
+                   [write = *std::move(written),
+                    done = std::move(done)](const Result<dmap::Reply>& backup) mutable {
+                     if (backup) write.guard = StoreWrite::Guard::present;
+                     done(std::move(write));
+                   });
+    };
+  Store::put_guarded(std::move(key), std::move(value), std::move(expected), {}, std::move(done));
+}
+
 void MapStore::remove(std::string key, Expected expected, Callback<StoreWrite> done) {
   const auto on_removed = [this, key, done = std::move(done)](Result<StoreWrite> written) {
     if (written && written->applied) {

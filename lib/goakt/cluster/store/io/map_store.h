@@ -72,6 +72,9 @@ class GOAKT_INTERNAL_API MapStore final : public Store {
                        Callback<StoreWrite> done) override;
   void replace(std::string key, std::string value, Expected expected,
                Callback<StoreWrite> done) override;
+  // Finds the guard, after the write, if this member has a backup of it. That needs no round trip.
+  void put_guarded(std::string key, std::string value, Expected expected, std::string guard,
+                   Callback<StoreWrite> done) override;
   void remove(std::string key, Expected expected, Callback<StoreWrite> done) override;
   void renew(std::string key, Callback<bool> done) override;
   void list(std::string prefix, Callback<std::vector<StoreEntry>> done) override;
