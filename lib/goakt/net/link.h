@@ -26,10 +26,8 @@ struct LinkOptions {
   // As max_connections: no call shares its connection with another one.
   static constexpr std::size_t kOnePerCall = std::numeric_limits<std::size_t>::max();
 
+  // For the calls of each lane.
   std::size_t max_connections = 1;
-  // A call takes the first connection with fewer unanswered calls, so that calls share their
-  // writes. If there is none, it takes a new connection, or else the one with the fewest.
-  std::size_t preferred_calls = 1;
   // Further connections are closed as soon as they have no call.
   std::size_t max_idle_connections = std::numeric_limits<std::size_t>::max();
   // The limits of the work that waits for a connection, and their name in the metrics.
@@ -39,6 +37,15 @@ struct LinkOptions {
   // Work waits for the next dial instead of failing during the pause. The pause is therefore short,
   // so that a caller does not notice it when the peer is back.
   Duration max_backoff = std::chrono::milliseconds(20);
+};
+
+// A kind of calls that never wait behind those of another kind. A connection belongs to a lane only
+// while it has unanswered calls, so a link needs no more of them than it has busy lanes.
+struct LinkLane {
+  int id = 0;
+  // A call takes the first connection of its lane with fewer unanswered calls, so that calls share
+  // their writes. If there is none, it takes an idle or a new one, or else that with the fewest.
+  std::size_t preferred_calls = 1;
 };
 
 // The threads that use a link. With `one`, its connections and timers run on that thread, too.
@@ -60,7 +67,7 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
   // Passes the work to either send() or reject(), possibly before it returns. Errors: that of a
   // dial that has begun after this call; request_timeout if the deadline passes first;
   // remote_send_backpressure if too much work waits; that of close().
-  void submit(Work work) {
+  void submit(Work work, LinkLane lane = {}) {
     Lock lock(mutex_);
     is_used_ = true;
     const bool is_full =
@@ -70,7 +77,8 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
       lock.unlock();
       return reject(work, why);
     }
-    Slot& slot = select();
+    Slot& slot = select(lane);
+    slot.lane = lane.id;
     slot.is_used = true;
     if (kThreads == Threads::one && slot.state == State::ready) {
       if (counts_calls()) ++slot.in_flight;
@@ -120,6 +128,12 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
   bool is_used() {
     Lock lock(mutex_);
     return is_used_;
+  }
+
+  // Returns true if a connection is open.
+  bool is_connected() {
+    Lock lock(mutex_);
+    return std::ranges::any_of(slots_, [](const SlotPtr& one) { return bool(one->connection); });
   }
 
   // Rejects further work and that which has no connection, and retires the connections.
@@ -208,6 +222,7 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
     ConnectionPtr connection;  // if flushing or ready
     std::vector<Entry> queue;
     std::size_t in_flight = 0;  // see counts_calls()
+    int lane = 0;               // that of its calls
     bool is_used = false;
   };
 
@@ -221,23 +236,30 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
     return slots_;
   }
 
-  // Returns the slot with the fewest calls, or a new one if that has too many.
-  Slot& select() GOAKT_REQUIRES(mutex_) {
+  // See LinkLane::preferred_calls.
+  Slot& select(LinkLane lane) GOAKT_REQUIRES(mutex_) {
     if (slots_.empty()) return add_slot();
     if (options_.max_connections == LinkOptions::kOnePerCall) {
       if (!slots_.front()->is_idle()) return add_slot();
       slots_.splice(slots_.end(), slots_, slots_.begin());
       return *slots_.back();
     }
-    Slot* best = slots_.front().get();
-    bool may_grow = slots_.size() < options_.max_connections;
+    Slot* vacant = nullptr;
+    Slot* best = nullptr;
+    std::size_t taken = 0;
+    bool is_dialing = false;
     for (const SlotPtr& slot : slots_) {
-      if (slot->calls() < options_.preferred_calls) return *slot;
-      if (slot->calls() < best->calls()) best = slot.get();
-      // Further handshakes would only delay one that is in progress.
-      if (!slot->connection) may_grow = false;
+      if (vacant == nullptr && slot->calls() == 0) vacant = slot.get();
+      if (slot->calls() == 0 || slot->lane != lane.id) continue;
+      if (slot->calls() < lane.preferred_calls) return *slot;
+      if (best == nullptr || slot->calls() < best->calls()) best = slot.get();
+      ++taken;
+      is_dialing = is_dialing || !slot->connection;
     }
-    return may_grow ? add_slot() : *best;
+    // Further handshakes would only delay one that is in progress.
+    const bool is_full = taken >= options_.max_connections || (is_dialing && vacant == nullptr);
+    if (best != nullptr && is_full) return *best;
+    return vacant != nullptr ? *vacant : add_slot();
   }
 
   Slot& add_slot() GOAKT_REQUIRES(mutex_) {

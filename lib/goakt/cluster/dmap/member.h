@@ -92,7 +92,8 @@ struct MapStatus {
 //   goaktd.ping                  tells C++ members from Go members; reply: see MapClock
 //   goaktd.epoch                 reply: the signature (a hash) of the routing table, once all
 //                                writes that began under an earlier table have ended
-//   goaktd.maps PARTITION        reply: the names of maps with entries in this partition
+//   goaktd.maps PARTITION PRIMARY|BACKUP
+//                                reply: the names of maps with entries in this copy
 //   goaktd.compare MAP PARTITION PRIMARY|BACKUP READ|WRITE ENTRIES CHECKSUM
 //                                reply: null if the copy has this checksum, else the checksums of
 //                                its buckets (Selection). With WRITE, a member that cannot take the

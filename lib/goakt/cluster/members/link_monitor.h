@@ -93,8 +93,8 @@ class GOAKT_INTERNAL_API LinkMonitor {
     // fails with address_in_use or invalid_response if the wrong listener answers.
     virtual void probe(const LinkNode& node, std::uint16_t port,
                        std::optional<std::int64_t> process, Duration timeout, Done done) = 0;
-    // Keeps an idle connection to the ports of the map and of remoting of these nodes, until the
-    // next call. Returns the ids of those for which both have had traffic within kLinkInterval.
+    // Keeps a connection to the ports of the map and of remoting of these nodes, until the next
+    // call. Returns the ids of those for which both have had traffic in the last few seconds.
     virtual void keep_alive(const std::vector<LinkNode>& nodes,
                             Callback<std::set<std::string>> done) = 0;
     // Passes the bytes to on_request() of the monitor at the address.

@@ -164,7 +164,7 @@ Task<bool> Balancer::erase_removed(std::size_t index, MemberRecord member) {
   if (!length || length->kind != Reply::Kind::integer) co_return false;
   const auto& own = core_.partitions[index].primary;
   if (static_cast<std::size_t>(length->integer) <= count_entries(own)) co_return true;
-  const auto maps = co_await collector_.maps(address, index);
+  const auto maps = co_await collector_.maps(address, index, CopyKind::backup);
   if (!maps) co_return false;
   for (const std::string& map : *maps) {
     const RemoteCopy backup{member, index, CopyKind::backup, map};

@@ -144,10 +144,13 @@ Task<bool> Collector::collect(std::size_t partition) {
 }
 
 Task<bool> Collector::collect_from(MemberRecord member, std::size_t partition, CopyKind kind) {
-  const auto length = co_await core_.ask_length(member.name, partition, kind);
-  if (!length || length->kind != Reply::Kind::integer) co_return false;
-  if (length->integer == 0) co_return true;
-  const auto names = co_await maps(member.name, partition);
+  // The names of the maps tell the same, and requests for them share a connection.
+  if (!co_await is_native(member)) {
+    const auto length = co_await core_.ask_length(member.name, partition, kind);
+    if (!length || length->kind != Reply::Kind::integer) co_return false;
+    if (length->integer == 0) co_return true;
+  }
+  const auto names = co_await maps(member.name, partition, kind);
   if (!names) co_return false;
   const bool is_go = !co_await is_native(member);
   for (const std::string& map : *names) {
@@ -275,8 +278,9 @@ Task<bool> Collector::collect_map_of_go_member(RemoteCopy source) {
   co_return true;
 }
 
-Task<Collector::Names> Collector::maps(std::string address, std::size_t partition) {
-  const auto reply = co_await core_.ask(address, "goaktd.maps", std::to_string(partition));
+Task<Collector::Names> Collector::maps(std::string address, std::size_t partition, CopyKind kind) {
+  const std::string number = std::to_string(partition);
+  const auto reply = co_await core_.ask(address, "goaktd.maps", number, argument_for(kind));
   if (!reply) co_return std::nullopt;
   std::vector<std::string> names;
   for (const Reply& name : reply->items) names.push_back(name.text);

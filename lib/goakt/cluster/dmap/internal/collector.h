@@ -56,10 +56,10 @@ class Collector {
   // time during the call. Error: relocation_in_progress if the new owner is still collecting.
   Task<Result<Selection>> compare(RemoteCopy other, Purpose purpose);
 
-  // The names of the maps of which a member has entries in a partition, and the keys of such
-  // entries. Nothing if the member does not respond.
+  // The names of the maps of which a member has entries in its copy of a partition, and the keys of
+  // such entries. Nothing if the member does not respond.
   using Names = std::optional<std::vector<std::string>>;
-  Task<Names> maps(std::string address, std::size_t partition);
+  Task<Names> maps(std::string address, std::size_t partition, CopyKind kind);
   Task<Names> keys(std::string address, std::size_t partition, CopyKind kind, std::string map);
   // The same, but it may omit keys that the primary copy on this member has, too.
   Task<Names> differing_keys(RemoteCopy other);

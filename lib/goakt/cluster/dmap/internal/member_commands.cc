@@ -12,7 +12,6 @@
 #include <chrono>
 #include <memory>
 #include <re2/re2.h>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -123,7 +122,7 @@ const MemberCommands::Command MemberCommands::kCommands[] = {
     {"cluster.routingtable", 1, 1, &MemberCommands::routing_table},
     {"pubsub", 2, kAny, &MemberCommands::pubsub},
     {"stats", 1, kAny, &MemberCommands::stats},
-    {"goaktd.maps", 2, kAny, &MemberCommands::maps},
+    {"goaktd.maps", 3, 3, &MemberCommands::maps},
     {"goaktd.compare", 7, 7, &MemberCommands::compare},
     {"goaktd.fetch", 6, 6, &MemberCommands::fetch},
     {"goaktd.report", 2, kAny, &MemberCommands::report},
@@ -382,9 +381,10 @@ Status MemberCommands::stats(const Arguments& arguments, std::string& reply) {
 
 Status MemberCommands::maps(const Arguments& arguments, std::string& reply) {
   GOAKT_TRY(const std::size_t index, parse_partition(arguments[1]));
-  std::set<std::string_view> names;
-  for (const auto* copy : {&core_.partitions[index].primary, &core_.partitions[index].backup})
-    for (const auto& [name, fragment] : *copy) names.insert(name);
+  GOAKT_TRY(const CopyKind kind, parse_copy_kind(arguments[2]));
+  std::vector<std::string_view> names;
+  for (const auto& [name, fragment] : core_.partitions[index].copy(kind))
+    if (!fragment.empty()) names.push_back(name);
   append_array(reply, names.size());
   for (const std::string_view name : names) append_bulk(reply, name);
   return {};

@@ -26,6 +26,12 @@ TimePoint deadline_after(Duration timeout) {
   return time_after(SystemClock::instance().now(), timeout);
 }
 
+Result<Reply> decode_reply(std::string_view bytes) {
+  Reply reply;
+  if (!parse_reply(bytes, reply)) return fail(ErrorCode::invalid_response);
+  return reply;
+}
+
 }  // namespace
 
 // Implements MapService on an event loop with its own thread. The public functions are thread-safe,
@@ -49,6 +55,8 @@ class MapService::Impl {
   void call(std::string request, Duration timeout, Peers::Done done);
   MapStatus status();
   void stop();
+
+  SocketPeers& peers() { return peers_; }
 
   // Blocks until `give_away` has called its `done`.
   void wait_for(void (Member::*give_away)(Duration, std::function<void()>), Duration timeout);
@@ -130,18 +138,11 @@ void MapService::Impl::execute(const std::string& request, Call call) {
   if (!size || *size != request.size() || arguments_.empty())
     return call.done(fail(ErrorCode::invalid_argument, "invalid request"));
   const auto id = ++last_call_;
+  const auto later = [this, id](const std::string& bytes) { finish(id, decode_reply(bytes)); };
+  std::string reply;
+  if (member_->execute(arguments_, reply, later)) return call.done(decode_reply(reply));
   tick_by(call.deadline);
   calls_.emplace(id, std::move(call));
-  const auto reply_with = [this, id](const std::string& bytes) {
-    Reply reply;
-    const auto parsed = parse_reply(bytes, reply);
-    if (parsed)
-      finish(id, std::move(reply));
-    else
-      finish(id, fail(ErrorCode::invalid_response));
-  };
-  std::string reply;
-  if (member_->execute(arguments_, reply, reply_with)) reply_with(reply);
 }
 
 void MapService::Impl::finish(std::uint64_t id, Result<Reply> result) {
@@ -232,6 +233,12 @@ void MapService::hand_over(Duration timeout) {
 
 void MapService::call(std::string request, Duration timeout, Peers::Done done) {
   impl_->call(std::move(request), timeout, std::move(done));
+}
+
+void MapService::keep_alive(std::set<std::string> addresses,
+                            std::function<void(std::set<std::string>)> done) {
+  impl_->post([&peers = impl_->peers(), addresses = std::move(addresses),
+               done = std::move(done)](Member&) { done(peers.keep_alive(addresses)); });
 }
 
 MapStatus MapService::status() const {

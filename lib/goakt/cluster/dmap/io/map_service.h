@@ -13,6 +13,7 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -55,6 +56,11 @@ class GOAKT_INTERNAL_API MapService {
   // Sends a request to the own member, which forwards it to others if necessary. Calls `done` once,
   // on the service's thread, at the latest after `timeout`, or on the caller's thread after stop().
   void call(std::string request, Duration timeout, Peers::Done done);
+
+  // Keeps a connection to each of these members for as long as the call is repeated every few
+  // seconds. Passes those to `done` to which one is open; it ends after five seconds of silence.
+  // Does not call `done` after stop().
+  void keep_alive(std::set<std::string> addresses, std::function<void(std::set<std::string>)> done);
 
   // Returns the current state, or an empty one after stop(). Blocks until the service's thread
   // responds, and must not be called on it.

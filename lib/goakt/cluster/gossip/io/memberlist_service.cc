@@ -152,6 +152,7 @@ Status MemberlistService::Impl::open(Config config) {
   transport_.attach(*memberlist_);
   timer_.emplace(loop());
   net::ConnectOptions idle{.tls = options_.client_tls};
+  idle.handshake_grace = idle.timeout;  // A second attempt would add to the work of a busy member.
   if (options_.observed_at)
     connections_.emplace(loop(), idle, [this](const std::string& member) {
       memberlist_->connection_lost(NetTransport::now(), member);

@@ -301,8 +301,9 @@ void Membership::Impl::start_link_monitor() {
                              .name_of = std::bind_front(&NodeNames::of, &view_.names()),
                              .servers = options_.servers};
   MutexLock lock(mutex_);
-  links_ = std::make_unique<LinkService>(*service_, options_.control, std::move(options),
-                                         [this](const auto& status) { on_link_status(status); });
+  links_ =
+      std::make_unique<LinkService>(*service_, options_.map, options_.control, std::move(options),
+                                    [this](const auto& status) { on_link_status(status); });
   changed_.notify_all();
 }
 

@@ -105,6 +105,69 @@ TEST_CASE("requests between members do not hold up others") {
   CHECK(probe.result() == ":0\r\n");
 }
 
+TEST_CASE("requests of all kinds share one connection unless they are open at the same time") {
+  Peer peer;
+  TestPeers peers;
+  std::optional<RawSocket> connection;
+  for (const char* command : {"goaktd.report", "internal.node.movefragment", "dm.putentry",
+                              "dm.delentry", "goaktd.epoch", "dm.get", "dm.lock"}) {
+    const std::string request = encode_request({command});
+    auto call = peers.call(peer.address(), request);
+    if (!connection) connection.emplace(peer.listener.accept());
+    CHECK(connection->read(request.size()) == request);
+    connection->write("+OK\r\n");
+    CHECK(call.result() == "+OK\r\n");
+  }
+}
+
+TEST_CASE("a renewal does not wait behind a flood of commands") {
+  Peer peer;
+  TestPeers peers;
+  const auto flood = [&] {
+    peers.run([&](SocketPeers& sockets) {
+      for (int i = 0; i < 100; ++i) sockets.call(peer.address(), kPing, kTimeout, [](auto) {});
+    });
+  };
+  std::vector<RawSocket> flooded;
+  while (flooded.size() < 4) {
+    flood();
+    flooded.push_back(peer.listener.accept());
+    flooded.back().read(kPing.size());
+  }
+  const std::string renewal = encode_request({"goaktd.owner.goaktd.renew"});
+  std::optional<RawSocket> connection;
+  for (int round = 0; round < 2; ++round) {
+    flood();
+    auto renewed = peers.call(peer.address(), renewal);
+    if (!connection) connection.emplace(peer.listener.accept());
+    CHECK(connection->read(renewal.size()) == renewal);
+    connection->write(":1\r\n");
+    CHECK(renewed.result() == ":1\r\n");
+  }
+}
+
+TEST_CASE("the connection that tests a link is the one that carries requests") {
+  Peer peer;
+  TestPeers peers;
+  const auto is_open = [&] {
+    bool result = false;
+    peers.run([&](SocketPeers& all) { result = !all.keep_alive({peer.address()}).empty(); });
+    return result;
+  };
+  CHECK_FALSE(is_open());
+  const auto connection = peer.listener.accept();
+  const std::string ping = encode_request({"goaktd.ping"});
+  CHECK(connection.read(ping.size()) == ping);
+  CHECK(is_open());
+
+  const std::string copy = encode_request({"dm.putentry"});
+  auto copied = peers.call(peer.address(), copy);
+  CHECK(connection.read(copy.size()) == copy);
+  connection.end_writing();
+  CHECK(copied.result() == "connection_lost");
+  CHECK_FALSE(is_open());
+}
+
 TEST_CASE("after a timeout, new requests use another connection") {
   Peer peer;
   TestPeers peers;

@@ -7,10 +7,9 @@
 #include "goakt/net/loop.h"
 #include "goakt/net/tls.h"
 
-#include <array>
-#include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 
 namespace goakt::dmap {
@@ -25,31 +24,18 @@ class SocketPeers final : public Peers {
   void call(const std::string& address, std::string request, Duration timeout, Done done) override;
   void disconnect(const std::string& address) override;
 
+  // See MapService::keep_alive.
+  std::set<std::string> keep_alive(const std::set<std::string>& addresses);
+
  private:
-  // A member replies to the requests of a connection in their order, so a request must not follow
-  // another one whose reply could depend on its own. The replies of each group depend only on those
-  // of the groups before it.
-  enum Group : std::uint8_t {
-    tables,
-    transfers,
-    copies,
-    removals,
-    epochs,
-    renewals,
-    commands,
-    locks
-  };
-
   class MemberLink;
-  struct RequestKind;
-  static const RequestKind kRequestKinds[];
 
-  static Group group_of(std::string_view request);
+  MemberLink& link_to(const std::string& address);
   void schedule_sweep();
 
   const net::Loop& loop_;
   net::ConnectOptions options_;
-  std::map<std::string, std::array<std::shared_ptr<MemberLink>, locks + 1>> links_;
+  std::map<std::string, std::shared_ptr<MemberLink>> links_;
   net::Timer sweep_;
 };
 

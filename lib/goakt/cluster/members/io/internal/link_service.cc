@@ -1,10 +1,10 @@
 #include "goakt/cluster/members/io/internal/link_service.h"
 
+#include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/cluster/gossip/stream_sessions.h"
 #include "goakt/net/connect.h"
 #include "goakt/remote/idle_connection.h"
 
-#include <algorithm>
 #include <map>
 #include <utility>
 
@@ -19,10 +19,11 @@ static LinkMonitor::Done as_outcome_of_probe(LinkMonitor::Done done) {
   };
 }
 
-LinkService::LinkService(gossip::MemberlistService& service, Executor control,
-                         LinkMonitorOptions options,
+LinkService::LinkService(gossip::MemberlistService& service, std::shared_ptr<dmap::MapService> map,
+                         Executor control, LinkMonitorOptions options,
                          std::function<void(const LinkStatus&)> on_status)
     : service_(service),
+      map_(std::move(map)),
       on_status_(std::move(on_status)),
       monitor_(SystemClock::instance(), std::move(control), *this, std::move(options)) {}
 
@@ -40,24 +41,23 @@ void LinkService::probe(const LinkNode& node, std::uint16_t port,
 
 void LinkService::keep_alive(const std::vector<LinkNode>& nodes,
                              Callback<std::set<std::string>> done) {
-  std::map<std::string, std::set<net::Endpoint>> ports;
+  std::map<net::Endpoint, std::string> ids;
   std::map<net::Endpoint, std::string> greetings;
   for (const LinkNode& node : nodes) {
-    const auto map = net::Endpoint::parse(node.host, node.map_port);
     const auto remoting = net::Endpoint::parse(node.host, node.remoting_port);
-    if (!map || !remoting) continue;
-    ports[node.id] = {*map, *remoting};
-    greetings.emplace(*map, std::string());
+    if (!remoting) continue;
+    ids.emplace(*remoting, node.id);
     greetings.emplace(*remoting, remote::kIdleGreeting);
   }
-  service_.keep_alive(std::move(greetings), [ports = std::move(ports), done = std::move(done)](
-                                                const std::set<net::Endpoint>& open) {
-    std::set<std::string> ids;
-    for (const auto& [id, both] : ports)
-      if (std::ranges::all_of(both, [&](const net::Endpoint& one) { return open.contains(one); }))
-        ids.insert(id);
-    done(std::move(ids));
-  });
+  // The id of a member is the address of its map, whose own connections serve as evidence.
+  auto ask_map = [map = map_, ids = std::move(ids),
+                  done = std::move(done)](const std::set<net::Endpoint>& open) {
+    std::set<std::string> reached;
+    for (const net::Endpoint& remoting : open) reached.insert(ids.at(remoting));
+    if (!map) return done(std::move(reached));
+    map->keep_alive(std::move(reached), done);
+  };
+  service_.keep_alive(std::move(greetings), std::move(ask_map));
 }
 
 void LinkService::ask(const std::string& address, std::string bytes, Duration timeout,

@@ -5,9 +5,14 @@
 #include "goakt/cluster/members/link_monitor.h"
 
 #include <functional>
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>
+
+namespace goakt::dmap {
+class MapService;
+}
 
 namespace goakt::cluster {
 
@@ -16,8 +21,10 @@ namespace goakt::cluster {
 // constructor must outlive this object.
 class LinkService final : private LinkMonitor::Transport {
  public:
-  // `control` runs the monitor and `on_status`. It must have stopped before stop().
-  LinkService(gossip::MemberlistService& service, Executor control, LinkMonitorOptions options,
+  // `control` runs the monitor and `on_status`. It must have stopped before stop(). `map` may
+  // be null if the monitor checks no links.
+  LinkService(gossip::MemberlistService& service, std::shared_ptr<dmap::MapService> map,
+              Executor control, LinkMonitorOptions options,
               std::function<void(const LinkStatus&)> on_status);
 
   ~LinkService() override { stop(); }
@@ -40,6 +47,7 @@ class LinkService final : private LinkMonitor::Transport {
   void on_status(const LinkStatus& status) override { on_status_(status); }
 
   gossip::MemberlistService& service_;
+  const std::shared_ptr<dmap::MapService> map_;
   const std::function<void(const LinkStatus&)> on_status_;
   LinkMonitor monitor_;
 };
