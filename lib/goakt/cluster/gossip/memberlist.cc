@@ -299,6 +299,12 @@ CallId Memberlist::send_to(TimePoint now, const Endpoint& to, std::string bytes)
   return call;
 }
 
+void Memberlist::announce_to(TimePoint now, const Endpoint& to) {
+  set_time(now);
+  if (running_ && membership_.self().is_present())
+    packets_.send_raw(to, encode(membership_.own_alive_message()), true);
+}
+
 void Memberlist::send_best_effort_to(TimePoint now, const Endpoint& to, std::string_view bytes) {
   set_time(now);
   if (running_)

@@ -85,6 +85,8 @@ class GOAKT_INTERNAL_API Memberlist {
 
   // The same for an address, whether a member is present there or not.
   CallId send_to(TimePoint now, const Endpoint& to, std::string bytes);
+  // Tells the member at that address of this one in a packet, so that it need not wait for gossip.
+  void announce_to(TimePoint now, const Endpoint& to);
   // Sends application data to an address in a packet, which may get lost.
   void send_best_effort_to(TimePoint now, const Endpoint& to, std::string_view bytes);
 

@@ -59,6 +59,8 @@ class GOAKT_INTERNAL_API Membership {
 
   std::uint32_t own_incarnation() const noexcept { return own_incarnation_; }
 
+  Alive own_alive_message() const;
+
  private:
   enum class Origin { local, remote };
 
@@ -73,7 +75,6 @@ class GOAKT_INTERNAL_API Membership {
 
   bool is_self(std::string_view name) const { return name == context_.config.name; }
 
-  Alive own_alive_message() const;
   void emit(MemberEvent::Kind kind, const MemberInfo& member, const MemberInfo& other = {});
 
   Context& context_;

@@ -356,7 +356,8 @@ coro::Task<Status> LinkMonitor::check_and_join(std::string address) {
   running_seeds_.erase(address);
   const std::optional<Answer> other = response.value_or(std::nullopt);
   const bool is_running = other && (other->has_started || !other->isolation.empty());
-  if (is_running && !options_.view().has_started)
+  const bool is_newcomer = is_running && !options_.view().has_started;
+  if (is_newcomer)
     running_seeds_[address] =
         !other->conflict.empty() ? other->conflict
         : other->isolation.empty()
@@ -384,7 +385,9 @@ coro::Task<Status> LinkMonitor::check_and_join(std::string address) {
     }
   }
   if (broken.empty()) {
-    GOAKT_CO_CHECK(co_await exchange_members(address));
+    auto joined = is_newcomer && isolation_.empty() ? enter(address, other->sender.id)
+                                                    : exchange_members(address);
+    GOAKT_CO_CHECK(co_await joined);
     if (is_running) running_seeds_.clear();
     publish();
     co_return Status();
@@ -441,6 +444,21 @@ coro::Task<Status> LinkMonitor::exchange_members(std::string address) {
   else if (!isolation_.empty())
     strand_->output([this] { transport_.mute(true); });
   co_return std::move(joined);
+}
+
+coro::Task<Status> LinkMonitor::enter(std::string address, std::string id) {
+  const bool is_first = entering_.empty();
+  auto outcome = entering_.add();
+  if (is_first) {
+    const Status joined = co_await exchange_members(address);
+    entering_.finish(*strand_, joined);
+  }
+  Status first = co_await outcome;
+  if (is_first) co_return std::move(first);
+  const bool is_listed = first && has_id(options_.view().members, id);
+  if (!is_listed) co_return co_await exchange_members(address);
+  strand_->output([this, address] { transport_.announce(address); });
+  co_return Status();
 }
 
 coro::Task<> LinkMonitor::rejoin(std::string address) {

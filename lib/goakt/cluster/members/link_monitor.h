@@ -102,6 +102,8 @@ class GOAKT_INTERNAL_API LinkMonitor {
                      std::function<void(Result<Response>)> done) = 0;
     // Exchanges the lists of members.
     virtual void join(const std::string& address, Done done) = 0;
+    // Tells a member of this node without an exchange. The message may get lost.
+    virtual void announce(const std::string& address) = 0;
     // While gossip is muted, only the requests of link monitors pass.
     virtual void mute(bool is_muted) = 0;
     virtual void on_status(const LinkStatus& status) = 0;
@@ -189,6 +191,9 @@ class GOAKT_INTERNAL_API LinkMonitor {
   // Returns the broken links between this node and another one, in both directions.
   coro::Task<Result<BrokenLinks>> check(LinkNode node);
   coro::Task<Status> exchange_members(std::string address);
+  // The same for a starting node, which needs the list of only one of the members that it asks at
+  // the same time. With TLS, each exchange costs two handshakes.
+  coro::Task<Status> enter(std::string address, std::string id);
   coro::Task<> rejoin(std::string address);
   void add_contact(const LinkNode& node);
 
@@ -209,6 +214,8 @@ class GOAKT_INTERNAL_API LinkMonitor {
   std::set<std::string> rejoining_;
   // The running checks, by id. The attempts to join several seeds share them.
   std::map<std::string, coro::Waiters<BrokenLinks>> checks_;
+  // The attempts that wait for the outcome of the first exchange of enter().
+  coro::Waiters<void> entering_;
   std::size_t served_checks_ = 0;
   // While this node starts: the seeds that belong to a running cluster, with what it waits for.
   std::map<std::string, std::string> running_seeds_;

@@ -69,9 +69,14 @@ class Network {
 
     void join(const std::string& address, LinkMonitor::Done done) override {
       if (is_muted || network[address[0]].is_muted) return done(fail(ErrorCode::unreachable));
-      is_member = true;
-      done({});
+      ++exchanges;
+      network.post(1ms, [this, done] {
+        is_member = true;
+        done({});
+      });
     }
+
+    void announce(const std::string& address) override { informed += address[0]; }
 
     void mute(bool muted) override { is_muted = muted; }
 
@@ -107,6 +112,8 @@ class Network {
     bool is_member = true, is_go = false, is_muted = false, was_isolated = false;
     // Only its kernel responds.
     bool is_frozen = false;
+    int exchanges = 0;
+    std::string informed;
     LinkStatus status;
     std::optional<LinkMonitor> monitor;
   };
@@ -150,7 +157,8 @@ class Network {
   // The end of the traffic is noticed as late as it can be.
   bool has_traffic(char from, char to, std::uint16_t port) const {
     const auto since = closed.find({from, to, port});
-    return since == closed.end() || clock_.now() - since->second < kLinkInterval;
+    const Duration delay = port == kMap ? Duration(5s) : kLinkInterval;
+    return since == closed.end() || clock_.now() - since->second < delay;
   }
 
   void post(Duration delay, std::function<void()> task) {
@@ -345,6 +353,20 @@ TEST_CASE("a new node joins only when its links to all members work in both dire
   network.closed.clear();
   CHECK(network.muted_after(10s) == "");
   CHECK(network['d'].is_member);
+}
+
+TEST_CASE("a new node exchanges the members with one seed, and announces itself to the others") {
+  Network network(5);
+  auto& added = network['e'];
+  added.is_member = false;
+  int joined = 0;
+  for (const char seed : {'a', 'b', 'c', 'd'})
+    added.monitor->join(network[seed].self.gossip_address(),
+                        [&](const Status& outcome) { joined += outcome ? 1 : 0; });
+  network.run_for(1s);
+  CHECK(joined == 4);
+  CHECK(added.exchanges == 1);
+  CHECK(added.informed.size() == 3);
 }
 
 TEST_CASE("a member that has just failed keeps no new node from joining") {

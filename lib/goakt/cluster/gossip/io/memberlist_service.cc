@@ -383,6 +383,15 @@ void MemberlistService::send_best_effort_to(const net::Endpoint& to, std::string
       {});
 }
 
+void MemberlistService::announce_to(const net::Endpoint& to) {
+  impl_->call(
+      [to](Memberlist& memberlist) {
+        memberlist.announce_to(NetTransport::now(), from_net(to));
+        return CallId();
+      },
+      {});
+}
+
 void MemberlistService::declare_dead(std::string member) {
   impl_->call(
       [member = std::move(member)](Memberlist& memberlist) {

@@ -80,6 +80,7 @@ class GOAKT_INTERNAL_API MemberlistService {
   void send(std::string member, std::string bytes, Done done = {});
   void send_to(const net::Endpoint& to, std::string bytes, Done done = {});
   void send_best_effort_to(const net::Endpoint& to, std::string bytes);
+  void announce_to(const net::Endpoint& to);
   void ask(const net::Endpoint& to, std::string bytes, Duration timeout, Done done);
   void respond(StreamId stream, std::string bytes);
   void declare_dead(std::string member);

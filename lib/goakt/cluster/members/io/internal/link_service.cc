@@ -76,6 +76,10 @@ void LinkService::join(const std::string& address, LinkMonitor::Done done) {
   join_address(service_, address, std::move(done));
 }
 
+void LinkService::announce(const std::string& address) {
+  if (const auto endpoint = net::Endpoint::parse(address)) service_.announce_to(*endpoint);
+}
+
 void join_address(gossip::MemberlistService& service, const std::string& address,
                   LinkMonitor::Done done) {
   const auto endpoint = net::Endpoint::parse(address);

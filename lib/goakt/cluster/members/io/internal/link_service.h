@@ -41,6 +41,7 @@ class LinkService final : private LinkMonitor::Transport {
   void ask(const std::string& address, std::string bytes, Duration timeout,
            std::function<void(Result<LinkMonitor::Response>)> done) override;
   void join(const std::string& address, LinkMonitor::Done done) override;
+  void announce(const std::string& address) override;
 
   void mute(bool is_muted) override { service_.mute(is_muted); }
 
