@@ -4,6 +4,8 @@
 members  Nodes with TLS join one by one, from the URL of one database. The figures are for each node: its connections while the
          cluster is idle, the cost of a call while each node has a follower of a silent grain, the size of its batches under load,
          and its traffic in the minute after one member hangs.
+joins    The same nodes join beside 3,000 active grains, which are then called through all nodes. The figures are for the whole
+         cluster: the time and the CPU time until the last node has joined, and the connections to the three ports after the calls.
 check    The time and the memory of `goaktctl cluster check`, on three nodes with a million grains and some duplicates. Requires wrk.
 
 Each figure is measured once. The exit code is 1 if one of them misses its goal.
@@ -14,6 +16,7 @@ import contextlib
 import itertools
 import math
 import pathlib
+import random
 import statistics
 import sys
 import time
@@ -22,8 +25,10 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tests"))
 
 import million_grains
 import series
+import usage
 from support import build
 from support.admin import metric, request
+from support.anchored import wait_until_united
 from support.connections import Connections
 from support.findings import findings
 from support.map_client import MapClient
@@ -32,7 +37,7 @@ from support.network import PORTS
 from support.shared_cluster import API_PORT, NODES, SharedCluster
 
 SIZES = 3, 12, 30
-CALLERS, CALLS, DUPLICATES = 64, 1000, 5
+CALLERS, CALLS, DUPLICATES, ACTIVE_GRAINS = 64, 1000, 5, 3000
 # All in seconds. Nodes repeat some checks for a minute after a change of the members, and the map's table is sent once a minute.
 SETTLING, OBSERVATION, SAMPLE, LOAD = 65, 60, 5, 10
 # The default timeout of goaktctl.
@@ -97,6 +102,44 @@ def measure_members(stack, options):
             yield from measure_size(cluster, f"size.{size}", 0.2 if options.quick else 1)
 
 
+async def call_at_random(nodes, numbers):
+    """Calls the grains with these numbers, each through any node. Returns the number of calls that have failed."""
+    async def caller(pools):
+        paths = (f"/v1/grains/{KIND}/active-{number}/ask/google.protobuf.StringValue" for number in numbers)
+        return sum([(await random.choice(pools).post(path, {}, b'"a"'))[0] != 204 for path in paths])
+
+    with contextlib.ExitStack() as stack:
+        pools = [stack.enter_context(contextlib.closing(Connections(API_PORT, node.host.socket))) for node in nodes]
+        return sum(await asyncio.gather(*(caller(pools) for _ in range(CALLERS))))
+
+
+def measure_joins_of(cluster, name, scale):
+    grains = round(scale * ACTIVE_GRAINS)
+    wait_until_united(cluster.add_member())
+    assert asyncio.run(call_at_random(cluster.nodes, iter(range(grains)))) == 0
+    begin = time.monotonic()
+    while len(cluster.nodes) < len(cluster.hosts):
+        cluster.add_member()
+    wait_until_united(*cluster.nodes)
+    yield figure(f"{name}.formation", time.monotonic() - begin, "s", 60)
+    yield figure(f"{name}.cpu", usage.cpu_nanoseconds(*cluster.nodes) / 1e9, "s")
+
+    end = time.monotonic() + scale * LOAD
+    numbers = (random.randrange(grains) for _ in iter(lambda: time.monotonic() < end, False))
+    yield figure(f"{name}.failed-calls", asyncio.run(call_at_random(cluster.nodes, numbers)), "calls", 0)
+    counts = cluster.connections()
+    pairs = len(cluster.nodes) * (len(cluster.nodes) - 1)
+    for port, count in counts.items():
+        yield figure(f"{name}.connections.{port}", count / pairs, "from each member to each other")
+    yield figure(f"{name}.connections", counts.total(), "connections", 3 * pairs)
+
+
+def measure_joins(stack, options):
+    for size in options.size or SIZES:
+        with MeteredCluster(series.folder_on_disk(stack), size, moves_grains=True) as cluster:
+            yield from measure_joins_of(cluster, f"joins.{size}", 0.2 if options.quick else 1)
+
+
 def plant_duplicate(cluster, grain):
     """Deletes the record of a grain of the first node, and calls it on the second. It takes the nodes some seconds to notice that."""
     with MapClient(PORTS["map"], cluster.hosts[0]) as client:
@@ -126,7 +169,7 @@ def measure_check(stack, options):
     yield figure("check.missed", max(0, remaining - found), f"of {max(found, remaining):.0f} duplicates", 0)
 
 
-WORKLOADS = {"members": measure_members, "check": measure_check}
+WORKLOADS = {"members": measure_members, "joins": measure_joins, "check": measure_check}
 
 
 def main():

@@ -1,4 +1,5 @@
 """Counts what the members of a cluster cost, for bench/cluster_size.py and its test."""
+import collections
 import contextlib
 import pathlib
 import re
@@ -11,6 +12,7 @@ from support.anchored import AnchoredCluster, wait_until_united
 from support.api import Api
 from support.certificates import issue_certificate, make_authority, tls_flags
 from support.followers import Follower
+from support.network import PORTS
 from support.shared_cluster import API_PORT
 from support.waiting import eventually
 
@@ -49,11 +51,12 @@ def traffic(nodes, seconds):
 
 
 class MeteredCluster(AnchoredCluster):
-    """Each node has a certificate of its own. A grain stays on the node of its first call."""
+    """Each node has a certificate of its own. Unless `moves_grains`, a grain stays on the node of its first call."""
 
-    def __init__(self, folder, size):
+    def __init__(self, folder, size, moves_grains=False):
+        fixed = () if moves_grains else ("--cluster.grain-rebalance-rate=0", "--cluster.balance-work=false")
         super().__init__(folder, f"--plugin={build.plugin('neighbour_plugin')}", f"--api.listen=127.0.0.1:{API_PORT}",
-                         "--api.loopback-role=caller", "--cluster.grain-rebalance-rate=0", "--cluster.balance-work=false",
+                         "--api.loopback-role=caller", *fixed,
                          settings=(f"max_connections={20 * size}", "shared_preload_libraries=pg_stat_statements"))
         self.database.sql("CREATE EXTENSION pg_stat_statements")
         make_authority(folder)
@@ -61,12 +64,22 @@ class MeteredCluster(AnchoredCluster):
             issue_certificate(folder, f"node-{number}")
         self.hosts = [self.network.add_host() for _ in range(size)]
 
+    def add_member(self):
+        """Starts the next node, and returns it when it is ready."""
+        number = len(self.nodes)
+        node = self.start(*tls_flags(self.folder, f"node-{number}"), host=self.hosts[number])
+        eventually(f"{node.name} is ready", node.is_ready)
+        return node
+
     def form_one_by_one(self):
-        """Starts each node when the previous one is ready."""
-        for number, host in enumerate(self.hosts):
-            node = self.start(*tls_flags(self.folder, f"node-{number}"), host=host)
-            eventually(f"{node.name} is ready", node.is_ready)
-        wait_until_united(*self.nodes)
+        wait_until_united(*[self.add_member() for _ in self.hosts])
+
+    def connections(self):
+        """Counts the open connections between the members, by the name of the port that has accepted them."""
+        names = {number: name for name, number in PORTS.items()}
+        tables = (pathlib.Path(f"/proc/{node.host.holder.pid}/net/tcp").read_text("ascii") for node in self.nodes)
+        established = (int(port, 16) for table in tables for port in re.findall(r": \w+:(\w+) \w+:\w+ 01 ", table))
+        return collections.Counter(names[port] for port in sorted(established) if port in names)
 
     def total(self, name):
         return sum(metric(node, name) for node in self.nodes)
