@@ -83,10 +83,10 @@ BEGIN
 END $$ LANGUAGE plpgsql;
 
 -- It has the settings of `save`.
-CREATE FUNCTION cancel_timeout() RETURNS bool
+CREATE FUNCTION cancel_timeout() RETURNS void
 SET plan_cache_mode = force_generic_plan SET enable_seqscan = off SET enable_bitmapscan = off SET enable_sort = off SET jit = off
 AS $$ BEGIN
-  RETURN cancel_reminders('visited/1', ('reminder', 'timeout'), or_beginning(NULL));
+  PERFORM remove_messages(find_reminders('visited/1', ('reminder', 'timeout'), or_beginning(NULL)));
 END $$ LANGUAGE plpgsql;
 
 -- Loads an actor and replaces its reminder that many times, and returns the pages of doing so again.

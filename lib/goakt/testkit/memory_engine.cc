@@ -557,7 +557,7 @@ class MemoryConnection final : public Connection {
 
   void add_prefetch(const std::string& id, std::vector<Prefetch>& prefetches) const {
     const auto row = db_->actors.find(id);
-    if (auto message = lone_message_of(id))
+    if (auto message = lone_message_of(id); message && message->key.is_sent())
       prefetches.push_back(
           {id, row == db_->actors.end() ? Uuid() : row->second.token, *std::move(message)});
   }

@@ -32,7 +32,7 @@ goakt_planted_fault(prefetch-for-earlier-activation ${activation}
 goakt_planted_fault(late-prefetch-handled-again ${activation}
   "prefetch.message.number < highest_sent_" "false")
 goakt_planted_fault(prefetched-message-fetched-again ${activation}
-  "unsettled_.insert(highest_sent_)" "unsettled_.insert(0)")
+  "unsettled_.insert(number)" "unsettled_.insert(0)")
 goakt_planted_fault(prefetch-overtakes-earlier-message durable/storage/wake_ups/prefetch.cc
   "fetched.size() != 1" "fetched.empty()")
 

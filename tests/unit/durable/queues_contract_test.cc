@@ -4,6 +4,8 @@
 
 #include <doctest/doctest.h>
 
+#include <set>
+
 namespace engine_test::queues {
 namespace {
 
@@ -57,6 +59,82 @@ ON_EACH_ENGINE("a save and a load return a message only if a fetch would return 
   CHECK(send_and_wake(sender, "a/3", std::string(LoneMessage::kMaxSize + 1, 'x')).empty());
   CHECK(!Writer(db, "a/3").row.lone_message);
   CHECK(send_and_wake(sender, "a/4", std::string(LoneMessage::kMaxSize, 'x')).size() == 1);
+}
+
+ON_EACH_ENGINE("a load returns a reminder if nothing else is due, but a save never does") {
+  Writer actor(db, "a/1"), sender(db, "a/0");
+  actor.commit({{Op::remind, "r", 0, "body", "rule"}, {Op::remind, "later", 3'600'000, "-"}});
+  const Save sent = sender.next({{Op::send, "a/1", 5'000, "x"}});
+  REQUIRE(sender.save(sent));
+  CHECK(!Writer(db, "a/1").row.lone_message);
+
+  Writer receiver(db, "a/1");
+  receiver.commit({{Op::done, {}, receiver.fetch().at(1).number}});
+  const Save* const repeated[] = {&sent};
+  CHECK(value_of(db.save(repeated)).at(0).value().empty());
+  Writer again(db, "a/1");
+  const LoneMessage lone = again.row.lone_message.value();
+  CHECK(lone.number == again.fetch().at(0).number);
+  CHECK((lone.key == RowKey{RowKind::reminder, "r"}));
+  CHECK(lone.body == "body");
+  CHECK(lone.schedule == "rule");
+
+  again.commit({{Op::fail, "error", lone.number}});
+  store.pass(2s);
+  const Loaded failed = Writer(db, "a/1").row;
+  CHECK((failed.has_due_messages && !failed.lone_message));
+}
+
+ON_EACH_ENGINE("the actors of a batch keep their own queues and wake-ups") {
+  std::vector<Writer> actors;
+  for (int i = 0; i < 8; ++i) {
+    Writer& actor = actors.emplace_back(db, "a/" + std::to_string(i));
+    actor.commit({{Op::remind, "r", 7'200'000, "old"}, {Op::send, actor.id, 0, "sent"}});
+  }
+  const auto woken = [&] {
+    std::set<char> names;
+    for (const DueActor& due : value_of(db.poll({{"a"}, 100}))) names.insert(due.id.back());
+    return std::string(names.begin(), names.end());
+  };
+  const auto save_of = [&](std::size_t i, std::vector<Effect> effects) {
+    effects.push_back({Op::done, {}, actors[i].fetch().at(0).number});
+    return actors[i].next(std::move(effects));
+  };
+  const auto replace = [](std::chrono::milliseconds delay) {
+    return std::vector<Effect>{{Op::forget, "r"}, {Op::remind, "r", delay.count(), "new"}};
+  };
+  CHECK(woken() == "01234567");
+  const Save saves[] = {save_of(0, replace(4h)),
+                        save_of(1, replace(1h)),
+                        save_of(2, replace(0h)),
+                        save_of(3, {{Op::forget, "r"}}),
+                        save_of(4, {{Op::forget}}),
+                        save_of(5, {}),
+                        save_of(6, replace(4h)),
+                        actors[7].next({{Op::fail, "error", actors[7].fetch().at(0).number}})};
+  actors[6].row = Writer(db, "a/6").row;
+  std::vector<const Save*> requests;
+  for (const Save& save : saves) requests.push_back(&save);
+  const std::vector<Saved> saved = value_of(db.save(requests));
+  for (std::size_t i = 0; i < actors.size(); ++i) CHECK(saved.at(i).has_value() == (i != 6));
+
+  CHECK(woken().starts_with('2'));
+  store.pass(90min);
+  CHECK(woken() == "1267");
+  store.pass(1h);
+  CHECK(woken() == "12567");
+  store.pass(2h);
+  CHECK(woken() == "012567");
+
+  std::vector<std::string_view> ids;
+  for (const Writer& actor : actors) ids.emplace_back(actor.id);
+  std::string loaded;
+  for (const Loaded& row : value_of(db.load(ids)))
+    loaded += (row.lone_message       ? row.lone_message->body
+               : row.has_due_messages ? "more"
+                                      : "-") +
+              " ";
+  CHECK(loaded == "new new new - - old more more ");
 }
 
 ON_EACH_ENGINE("a postponed reminder keeps its row, and is due at its new time") {
@@ -135,6 +213,19 @@ void check_bounded_responses(TestStore&, Connection& db) {
   const std::vector<Loaded> rows = value_of(db.load(ids));
   CHECK(rows.at(0).state.bytes.size() == large.size());
   CHECK((!rows[0].is_deferred && rows.at(1).is_deferred));
+}
+
+TEST_CASE("PostgreSQL: a load is deferred when the response has no room for its reminders") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  const auto db = store.connect();
+  Writer(*db, "a/1").commit({{Op::remind, "r", 60'000, "", std::string(kMaxResponseBytes, 'x')}});
+  Writer(*db, "a/2").commit({{Op::remind, "r", 60'000}});
+  const std::string_view ids[] = {"a/1", "a/2", "a/3"};
+  const std::vector<Loaded> rows = value_of(db->load(ids));
+  CHECK((!rows.at(0).is_deferred && rows[0].own_rows.size() == 1));
+  CHECK(rows.at(1).is_deferred);
+  CHECK(!rows.at(2).is_deferred);
 }
 
 TEST_CASE("loads and fetches are deferred when the response to their batch is full") {

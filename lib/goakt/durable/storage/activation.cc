@@ -54,9 +54,13 @@ bool Activation::accept(Prefetch prefetch) {
 }
 
 void Activation::add_lone(LoneMessage message) {
-  highest_sent_ = message.number;
-  unsettled_.insert(highest_sent_);
-  fetched_.push_back({.number = message.number, .body = std::move(message.body)});
+  const std::int64_t number = message.number;
+  if (message.key.is_sent()) highest_sent_ = number;
+  unsettled_.insert(number);
+  fetched_.push_back({.number = number,
+                      .key = std::move(message.key),
+                      .body = std::move(message.body),
+                      .schedule = std::move(message.schedule)});
 }
 
 bool Activation::has_messages_left() const {

@@ -170,15 +170,17 @@ struct WaitingMessage {
   bool has_failed = false;  // in an earlier attempt
 };
 
-// A durable message that is the only due message of its receiving grain. The database returns such
-// a message when it loads that grain (see Loaded), or when it saves the message's sender (see
-// Prefetch), so that the receiver needs no separate fetch. The database does so only if the message
-// is small, is not a reminder, and has not failed before.
+// A durable message or a reminder that is the only due row of its receiving grain. The database
+// returns it when it loads that grain (see Loaded), or when it saves the message's sender (see
+// Prefetch), so that the receiver needs no separate fetch. The database does so only if it is
+// small, and has not failed before.
 struct LoneMessage {
   static constexpr std::size_t kMaxSize = 8 << 10;  // of the body
 
-  std::int64_t number = 0;  // see DueMessage
-  std::string body = {};    // likewise
+  std::int64_t number = 0;    // see DueMessage
+  std::string body = {};      // likewise
+  RowKey key = {};            // likewise
+  std::string schedule = {};  // likewise
 };
 
 // The result of loading a durable grain's row from the database. If the row did not exist before,
@@ -252,7 +254,7 @@ struct Save {
 struct Prefetch {
   std::string receiver;  // KIND/NAME
   Uuid token;            // of the receiver's row at that moment; none if it had no row
-  LoneMessage message;   // of the receiver at that moment
+  LoneMessage message;   // of the receiver at that moment; never a reminder
 };
 
 // The result of a Save. Any prefetch may be missing; see receivers_of_prefetches() in prefetch.h.

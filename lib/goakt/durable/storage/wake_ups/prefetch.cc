@@ -1,5 +1,6 @@
 #include "goakt/durable/storage/wake_ups/prefetch.h"
 
+#include "goakt/base/assert.h"
 #include "goakt/base/formats/msgpack.h"
 
 #include <array>
@@ -29,11 +30,13 @@ std::map<std::string_view, std::size_t> receivers_of_prefetches(
 std::optional<LoneMessage> lone_message_in(std::vector<DueMessage> fetched) {
   if (fetched.size() != 1) return {};
   DueMessage& due = fetched.back();
-  if (!due.key.is_sent() || due.attempts > 0 || due.body.size() > LoneMessage::kMaxSize) return {};
-  return LoneMessage{due.number, std::move(due.body)};
+  if (!due.key.is_sent() && due.key.kind != RowKind::reminder) return {};
+  if (due.attempts > 0 || due.body.size() > LoneMessage::kMaxSize) return {};
+  return LoneMessage{due.number, std::move(due.body), std::move(due.key), std::move(due.schedule)};
 }
 
 std::string encode(const Prefetch& prefetch) {
+  GOAKT_ASSERT(prefetch.message.key.is_sent());
   std::string bytes;
   msgpack::Writer writer(bytes);
   writer.number(prefetch.token.high());

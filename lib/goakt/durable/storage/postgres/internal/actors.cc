@@ -131,10 +131,17 @@ void add_loaded_part(const Table& rows, int i, std::size_t max_keys, Loaded& act
     actor.version = rows.number(i, kNumber);
     actor.state = {std::move(name), std::string(rows.bytes(i, kData))};
     actor.created = rows.number(i, kCreated);
-    actor.has_due_messages = flag;
+    actor.has_due_messages = false;
+    actor.is_deferred = flag;
+  } else if (part == "queues") {
     actor.is_deferred = false;
+  } else if (part == "due") {
+    actor.has_due_messages = true;
   } else if (part == "lone") {
-    actor.lone_message = LoneMessage{rows.number(i, kNumber), std::string(rows.bytes(i, kData))};
+    actor.has_due_messages = true;
+    actor.lone_message =
+        LoneMessage{rows.number(i, kNumber), std::string(rows.bytes(i, kData)),
+                    RowKey{rows.kind(i, kKind), std::move(name)}, rows.text(i, kSchedule)};
   } else if (part == "own") {
     StoredExpiry expiry{std::chrono::milliseconds(rows.number(i, kNumber))};
     if (!rows.is_null(i, kWaitsUntil))
@@ -260,11 +267,14 @@ class ServerConnection::Exchange {
   }
 
   Status take_loaded(const Table& rows) {
-    std::size_t begun = 0;
+    constexpr int kNumber = 3;
+    std::size_t subscript = 0;
     for (int i = 0; i < rows.rows(); ++i) {
-      if (rows.bytes(i, 0) == "state") ++begun;
+      const std::string_view part = rows.bytes(i, 0);
+      if (part == "state") ++subscript;
+      if (part == "queues") subscript = static_cast<std::size_t>(rows.number(i, kNumber));
       add_loaded_part(rows, i, connection_.options_.max_loaded_keys,
-                      responses_.loaded.at(begun - 1));
+                      responses_.loaded.at(subscript - 1));
     }
     return {};
   }

@@ -156,11 +156,11 @@ std::vector<DueMessage> Messages::fetch(const Verify& verify) {
 }
 
 std::optional<LoneMessage> Messages::lone_message_of(const std::string& id) {
-  if (db_.number("messages.has_one_sent", id) == 0) return {};
   return lone_message_in(fetch({.id = id, .token = {}, .limit = 2}));
 }
 
 void Messages::add_prefetch(const std::string& id, std::vector<Prefetch>& prefetches) {
+  if (db_.number("messages.has_one_sent", id) == 0) return;
   std::optional<LoneMessage> message = lone_message_of(id);
   if (!message) return;
   auto row = db_.query("actors.token", id);

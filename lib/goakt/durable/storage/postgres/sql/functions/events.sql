@@ -2,19 +2,15 @@
 -- no other one appends to this history, and it has its id before it draws a serial number, as
 -- publish_events requires.
 CREATE FUNCTION append_event(actor text, event_type text, event_body bytea, event_tag bigint)
-RETURNS void AS $$
-DECLARE
-  last_number bigint;
-BEGIN
+RETURNS void AS $$ BEGIN
   -- The last number moves from each of these three tables to the next, so they are read in that order.
-  SELECT number INTO last_number FROM events WHERE id = actor ORDER BY number DESC LIMIT 1;
-  IF NOT FOUND THEN
-    last_number := coalesce(
-      (SELECT number FROM horizons WHERE id = actor ORDER BY number DESC LIMIT 1),
-      (SELECT forgotten_number FROM feed_progress ORDER BY step DESC LIMIT 1));
-  END IF;
   INSERT INTO events (id, type, body, at, number, tag)
-    VALUES (actor, event_type, event_body, now(), last_number + 1, event_tag);
+  SELECT actor, event_type, event_body, now(), last.number + 1, event_tag FROM events last
+  WHERE id = actor ORDER BY last.number DESC LIMIT 1;
+  IF FOUND THEN RETURN; END IF;
+  INSERT INTO events (id, type, body, at, number, tag) VALUES (actor, event_type, event_body, now(), 1 + coalesce(
+    (SELECT number FROM horizons WHERE id = actor ORDER BY number DESC LIMIT 1),
+    (SELECT forgotten_number FROM feed_progress ORDER BY step DESC LIMIT 1)), event_tag);
 END $$ LANGUAGE plpgsql;
 
 -- Returns the first events of the feed behind a position. A quiet store has a run for almost every event,

@@ -14,13 +14,17 @@ CREATE FUNCTION fronts_of(actor text) RETURNS queue_fronts AS $$ BEGIN
   RETURN or_beginning((SELECT fronts FROM row_of(actor)));
 END $$ LANGUAGE plpgsql;
 
--- Returns true if an actor without fronts has no messages. It has left few dead rows, so one scan can
--- stand in for those of all its queues.
-CREATE FUNCTION is_without_messages(actor text, fronts queue_fronts) RETURNS bool AS $$ BEGIN
-  IF fronts.version > 0 THEN RETURN false; END IF;
-  PERFORM FROM messages WHERE id = actor ORDER BY number DESC LIMIT 1;
-  RETURN NOT FOUND;
-END $$ LANGUAGE plpgsql;
+-- Returns one row. An actor without fronts has left few dead rows, so if it has no messages, one scan can
+-- stand in for those of all its queues. The planner inlines it; OFFSET has each column computed once.
+CREATE FUNCTION queues_of(actor text, stored queue_fronts) RETURNS TABLE (fronts queue_fronts, may_have_messages bool)
+STABLE AS $$
+  SELECT or_beginning(stored),
+    stored.version > 0 IS TRUE OR (SELECT number FROM messages WHERE id = actor ORDER BY number DESC LIMIT 1) IS NOT NULL
+  OFFSET 0
+$$ LANGUAGE sql;
+
+-- One scan that is repeated for each of these starts faster than three.
+CREATE FUNCTION all_queues() RETURNS text[] IMMUTABLE RETURN '{sent, reminders, retries}'::text[];
 
 -- Returns the first messages of a queue whose places are not later than `until`. The planner inlines it.
 CREATE FUNCTION head_of_queue(actor text, which text, fronts queue_fronts, until timestamptz, most bigint)
@@ -64,21 +68,21 @@ END $$ LANGUAGE plpgsql;
 -- Returns the fronts after a save that has changed the queues, and has given no message a place before
 -- `earliest`. Since they cost a second update of the row, they advance only with every eighth save.
 -- They retreat at once, for a reminder in the past or after a step of the clock.
-CREATE FUNCTION move_fronts(request actor_save, former queue_fronts, earliest timestamptz,
+CREATE FUNCTION move_fronts(actor text, saved_version bigint, former queue_fronts, earliest timestamptz,
   last_removed_wake_up bigint, drawn bigint) RETURNS queue_fronts AS $$
 DECLARE
   moved queue_fronts := former;
 BEGIN
   IF is_ahead_of(former, drawn) THEN
-    PERFORM forget_fronts(request.id);
+    PERFORM forget_fronts(actor);
     RETURN or_beginning(NULL);
   END IF;
-  IF request.version < former.version + 8 AND earliest >= former.due THEN RETURN former; END IF;
-  moved.version := request.version;
+  IF saved_version < former.version + 8 AND earliest >= former.due THEN RETURN former; END IF;
+  moved.version := saved_version;
   moved.wake_up := coalesce(last_removed_wake_up + 1, former.wake_up);
   moved.due := least(earliest,
-    (SELECT place FROM head_of_queue(request.id, 'reminders', former, now(), 1)),
-    (SELECT place FROM head_of_queue(request.id, 'retries', former, now(), 1)));
+    (SELECT place FROM head_of_queue(actor, 'reminders', former, now(), 1)),
+    (SELECT place FROM head_of_queue(actor, 'retries', former, now(), 1)));
 
   -- Senders do not commit in the order of their numbers. The front passes a number only when all
   -- transactions that could have it have ended. So it takes two moves: one notes the last number drawn
@@ -86,10 +90,10 @@ BEGIN
   -- the future is from before a restore.
   IF former.drawn IS NULL OR former.drawn_before > pg_current_xact_id() OR NOT has_sender_before(former.drawn_before) THEN
     moved.sent := least(coalesce(former.drawn + 1, former.sent),
-      (SELECT number FROM head_of_queue(request.id, 'sent', former, now(), 1)));
+      (SELECT number FROM head_of_queue(actor, 'sent', former, now(), 1)));
     moved.drawn := drawn;
     moved.drawn_before := pg_current_xact_id();
   END IF;
-  UPDATE actors SET fronts = moved WHERE ctid = (SELECT address FROM row_of(request.id));
+  UPDATE actors SET fronts = moved WHERE ctid = (SELECT address FROM row_of(actor));
   RETURN moved;
 END $$ LANGUAGE plpgsql;

@@ -10,15 +10,37 @@ CREATE FUNCTION send_messages(sends new_message[]) RETURNS void AS $$ BEGIN
   FROM unnest(sends) GROUP BY receiver;
 END $$ LANGUAGE plpgsql;
 
--- Removes a message, or records its failure. The delay of the next attempt doubles up to ten minutes.
-CREATE FUNCTION settle_message(actor text, outcome handled_message) RETURNS void AS $$ BEGIN
-  IF outcome.error IS NULL THEN
-    DELETE FROM messages WHERE id = actor AND number = outcome.number;
-  ELSE
-    UPDATE messages SET attempts = attempts + 1, error = outcome.error, dead = outcome.is_given_up, postponed_to = NULL,
-      due = CASE WHEN outcome.is_given_up THEN now() ELSE after(1000 * least(2 ^ least(attempts, 10), 600)) END
-    WHERE id = actor AND number = outcome.number;
+CREATE TYPE message_key AS (id text, number bigint);
+
+CREATE FUNCTION remove_messages(keys message_key[]) RETURNS void AS $$
+DECLARE
+  removed bigint;
+  key message_key;
+BEGIN
+  IF cardinality(keys) > 2 THEN
+    DELETE FROM messages WHERE ctid = ANY (ARRAY(
+      SELECT (SELECT ctid FROM messages WHERE id = wanted.id AND number = wanted.number) FROM unnest(keys) wanted));
+    GET DIAGNOSTICS removed = ROW_COUNT;
+    -- Otherwise a row may have another address, because a poll has just requeued it.
+    IF removed = cardinality(keys) THEN RETURN; END IF;
   END IF;
+  FOREACH key IN ARRAY keys LOOP
+    DELETE FROM messages WHERE id = key.id AND number = key.number;
+  END LOOP;
+END $$ LANGUAGE plpgsql;
+
+-- What has become of a message that the actor has fetched.
+CREATE TYPE handled_message AS (
+  number bigint,
+  error text,       -- NULL if the handler has succeeded
+  is_given_up bool  -- After this error, there is no further attempt.
+);
+
+-- Records a failed attempt. The delay of the next one doubles up to ten minutes.
+CREATE FUNCTION fail_message(actor text, outcome handled_message) RETURNS void AS $$ BEGIN
+  UPDATE messages SET attempts = attempts + 1, error = outcome.error, dead = outcome.is_given_up, postponed_to = NULL,
+    due = CASE WHEN outcome.is_given_up THEN now() ELSE after(1000 * least(2 ^ least(attempts, 10), 600)) END
+  WHERE id = actor AND number = outcome.number;
 END $$ LANGUAGE plpgsql;
 
 -- Makes a message or a dead letter due at once. Returns false if there is none of that number, or if it

@@ -1,19 +1,44 @@
 -- The rows that an actor sets for itself. All their kinds share the queue and the index of the reminders.
 -- Many actors postpone an expiry or a position with every save.
 
--- Sets a reminder. Returns 'added', 'replaced', or 'postponed' if it replaces one that is not due yet
--- and is not due later. That update is heap-only, because the row keeps its place in the queue.
-CREATE FUNCTION set_reminder(actor text, reminder new_reminder, due_at timestamptz, fronts queue_fronts)
+-- See RowKey in engine.h.
+CREATE TYPE row_key AS (kind message_kind, name text);
+
+CREATE TYPE new_reminder AS (
+  kind message_kind,
+  name text,
+  body bytea,
+  schedule text,
+  delay_ms bigint,  -- It is due after this time, or if that is NULL, ...
+  epoch_ms bigint,  -- ... at this time since 1970.
+  replaces bool,    -- The actor may have a row of this kind and name already.
+  time_to_live_ms bigint,
+  ended_at timestamptz,
+  waits_until timestamptz
+);
+
+-- A row that a save of the actor `id` sets. `rank` is the subscript of its queue_change.
+CREATE TYPE set_row AS (rank int, id text, front timestamptz, due timestamptz, content new_reminder);
+
+-- Finds the row with a key, which is usually behind those that the actor has had before. It can wait
+-- until `later` if it is not due yet, and not due after that. The planner inlines this function.
+CREATE FUNCTION own_row(actor text, front timestamptz, of_kind message_kind, of_name text, later timestamptz)
+RETURNS TABLE (address tid, number bigint, can_wait bool) STABLE AS $$
+  SELECT address, number, attempts = 0 AND due > now() AND due <= later FROM queued_messages
+  WHERE id = actor AND kind = of_kind AND name = of_name AND place >= least(front, now())
+  ORDER BY place DESC LIMIT 1
+$$ LANGUAGE sql;
+
+-- Sets a reminder. Returns 'added', 'replaced', or 'postponed' if it replaces one that can wait.
+-- That update is heap-only, because the row keeps its place in the queue.
+CREATE FUNCTION set_reminder(actor text, front timestamptz, due_at timestamptz, reminder new_reminder)
 RETURNS text AS $$
 DECLARE
   former record;
   outcome text;
 BEGIN
   IF reminder.replaces THEN
-    -- The live version of a row is usually the last one.
-    SELECT address, number, attempts = 0 AND due > now() AND due <= due_at AS can_wait INTO former FROM queued_messages
-    WHERE id = actor AND kind = reminder.kind AND name = reminder.name AND place >= least(fronts.due, now())
-    ORDER BY place DESC LIMIT 1;
+    SELECT * INTO former FROM own_row(actor, front, reminder.kind, reminder.name, due_at);
     IF former.can_wait THEN
       UPDATE messages SET postponed_to = due_at, body = reminder.body, schedule = nullif(reminder.schedule, ''),
         time_to_live_ms = reminder.time_to_live_ms, ended_at = reminder.ended_at, waits_until = reminder.waits_until
@@ -32,31 +57,42 @@ BEGIN
   RETURN coalesce(outcome, 'added');
 END $$ LANGUAGE plpgsql;
 
+-- Makes the postponements among many reminders in one statement. Returns the others.
+CREATE FUNCTION postpone_reminders(wanted set_row[]) RETURNS set_row[] AS $$
+DECLARE
+  postponed int;
+BEGIN
+  FOR postponed IN
+    UPDATE messages SET postponed_to = one.due, body = (content).body, schedule = nullif((content).schedule, ''),
+      time_to_live_ms = (content).time_to_live_ms, ended_at = (content).ended_at, waits_until = (content).waits_until
+    FROM unnest(wanted) WITH ORDINALITY one
+    WHERE (content).replaces
+      AND ctid = (SELECT address FROM own_row(one.id, front, (content).kind, (content).name, one.due) WHERE can_wait)
+    RETURNING ordinality
+  LOOP
+    wanted[postponed] := NULL;
+  END LOOP;
+  RETURN array_remove(wanted, NULL);
+END $$ LANGUAGE plpgsql;
+
+-- Returns the row with that key, if there is one, or all rows if it has no kind.
+CREATE FUNCTION find_reminders(actor text, key row_key, fronts queue_fronts) RETURNS message_key[] AS $$
+DECLARE
+  stored bigint;
+BEGIN
+  IF key.kind IS NULL THEN
+    RETURN ARRAY(SELECT (id, number)::message_key FROM own_rows(actor, fronts, 'expiry', 'reminder', NULL));
+  END IF;
+  SELECT number INTO stored FROM own_row(actor, fronts.due, key.kind, key.name, NULL);
+  RETURN CASE WHEN FOUND THEN ARRAY[(actor, stored)::message_key] ELSE '{}' END;
+END $$ LANGUAGE plpgsql;
+
 -- Moves postponed reminders that have reached the head of the queue to the places of their due times.
 CREATE FUNCTION requeue_postponed(actor text, fronts queue_fronts) RETURNS void AS $$ BEGIN
   UPDATE messages SET due = postponed_to, postponed_to = NULL WHERE ctid = ANY (ARRAY(
     SELECT ctid FROM messages
     WHERE ctid = ANY (ARRAY(SELECT address FROM head_of_queue(actor, 'reminders', fronts, now(), 256) WHERE due > place))
     FOR UPDATE SKIP LOCKED));
-END $$ LANGUAGE plpgsql;
-
--- Removes the row with that key, or all if it has no kind. Returns false if there was none.
--- An actor has one with each key, which is usually behind those that it has cancelled before.
-CREATE FUNCTION cancel_reminders(actor text, key row_key, fronts queue_fronts) RETURNS bool AS $$
-DECLARE
-  cancelled bigint;
-BEGIN
-  IF key.kind IS NULL THEN
-    FOR cancelled IN SELECT number FROM own_rows(actor, fronts, 'expiry', 'reminder', NULL) LOOP
-      DELETE FROM messages WHERE id = actor AND number = cancelled;
-    END LOOP;
-  ELSE
-    SELECT number INTO cancelled FROM queued_messages
-    WHERE id = actor AND kind = key.kind AND name = key.name AND place >= least(fronts.due, now())
-    ORDER BY place DESC LIMIT 1;
-    IF FOUND THEN DELETE FROM messages WHERE id = actor AND number = cancelled; END IF;
-  END IF;
-  RETURN FOUND;
 END $$ LANGUAGE plpgsql;
 
 -- Returns the first rows of these kinds by key, including those that have failed.

@@ -6,29 +6,6 @@
 -- is sent again after a lost response is not applied twice. It is reported as stored, unless the row
 -- has been loaded again or removed since: a refusal says nothing about earlier attempts.
 
--- What has become of a message that the actor has fetched.
-CREATE TYPE handled_message AS (
-  number bigint,
-  error text,       -- NULL if the handler has succeeded
-  is_given_up bool  -- After this error, there is no further attempt.
-);
-
--- See RowKey in engine.h.
-CREATE TYPE row_key AS (kind message_kind, name text);
-
-CREATE TYPE new_reminder AS (
-  kind message_kind,
-  name text,
-  body bytea,
-  schedule text,
-  delay_ms bigint,  -- It is due after this time, or if that is NULL, ...
-  epoch_ms bigint,  -- ... at this time since 1970.
-  replaces bool,    -- The actor may have a row of this kind and name already.
-  time_to_live_ms bigint,
-  ended_at timestamptz,
-  waits_until timestamptz
-);
-
 CREATE TYPE new_message AS (
   receiver text,
   body bytea,
@@ -123,6 +100,7 @@ DECLARE
   event new_event;
   reply new_reply;
   send new_message;
+  changes queue_change[];
   reindexed text[];
   repliers text[];
   replies new_reply[];
@@ -146,7 +124,8 @@ BEGIN
     END IF;
 
     IF num_nonnulls(request.handled, request.cancelled, request.reminders) > 0 THEN
-      PERFORM change_own_messages(request, written.fronts, drawn);
+      changes := array_append(changes,
+        (request.id, request.version, written.fronts, request.handled, request.cancelled, request.reminders)::queue_change);
     END IF;
     FOREACH event IN ARRAY coalesce(request.events, '{}') LOOP
       PERFORM append_event(request.id, event.type, event.body, event.tag);
@@ -168,6 +147,7 @@ BEGIN
   END LOOP;
 
   -- These are cheaper for the whole batch at once.
+  IF changes IS NOT NULL THEN PERFORM change_queues(changes, drawn); END IF;
   IF replies IS NOT NULL THEN PERFORM store_replies(repliers, replies); END IF;
   IF reindexed IS NOT NULL THEN PERFORM write_entries(reindexed, entries); END IF;
   IF sends IS NOT NULL THEN PERFORM send_messages(sends); END IF;
@@ -222,50 +202,4 @@ CREATE FUNCTION confirm_or_refuse(request actor_save) RETURNS text AS $$ BEGIN
   WHERE id = request.id AND token = request.token AND version = request.version;
   IF FOUND THEN RETURN NULL; END IF;
   RETURN refuse(request.id, request.created, seen_version => request.version - 1);
-END $$ LANGUAGE plpgsql;
-
--- Settles the messages that the actor has handled, cancels and sets its reminders, and then gives it
--- the wake-up that the remaining ones need. `fronts` says where its queues begin; see fronts.sql.
-CREATE FUNCTION change_own_messages(request actor_save, fronts queue_fronts, drawn bigint) RETURNS void AS $$
-DECLARE
-  has_removed bool := request.handled IS NOT NULL;
-  reminder new_reminder;
-  due_at timestamptz;
-  outcome text;
-  earliest timestamptz;  -- of the added reminders
-  former removed_wake_ups;
-BEGIN
-  FOR i IN 1..coalesce(cardinality(request.handled), 0) LOOP
-    PERFORM settle_message(request.id, request.handled[i]);
-  END LOOP;
-  FOR i IN 1..coalesce(cardinality(request.cancelled), 0) LOOP
-    IF cancel_reminders(request.id, request.cancelled[i], fronts) THEN has_removed := true; END IF;
-  END LOOP;
-  FOREACH reminder IN ARRAY coalesce(request.reminders, '{}') LOOP
-    due_at := coalesce(after(reminder.delay_ms), timestamptz 'epoch' + reminder.epoch_ms * interval '1 millisecond');
-    outcome := set_reminder(request.id, reminder, due_at, fronts);
-    -- A postponement only makes the wake-up early, which does no harm.
-    CONTINUE WHEN outcome = 'postponed';
-    earliest := least(earliest, due_at);
-    has_removed := has_removed OR outcome = 'replaced';
-  END LOOP;
-  IF NOT has_removed THEN
-    IF earliest IS NULL THEN RETURN; END IF;
-    -- The other messages have their wake-up, so reminders in the future need no look at the queues.
-    IF earliest > greatest(now(), fronts.due) THEN
-      INSERT INTO wake_ups (id, kind, at, is_reminder) VALUES (request.id, wake_up_kind(request.id), earliest, true);
-      RETURN;
-    END IF;
-  END IF;
-
-  -- The queues must be read after this; see wake_ups.sql.
-  former := remove_wake_ups(request.id, fronts);
-  fronts := move_fronts(request, fronts, least(earliest, now()), former.last_number, drawn);
-  -- Messages that were due before keep their wake-up. A new reminder that is due needs one now.
-  IF earliest <= now() AND (former.at IS NULL OR former.at >= now()) THEN
-    former.at := now();
-    former.is_reminder := true;
-  END IF;
-  PERFORM add_next_wake_up(request.id, fronts,
-    due_at => coalesce(former.at, now()), is_for_reminder => former.is_reminder, is_taken => former.was_taken);
 END $$ LANGUAGE plpgsql;

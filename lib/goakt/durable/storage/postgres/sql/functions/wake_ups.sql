@@ -5,76 +5,91 @@
 -- saves and the polls replace those that they can lock with one, so nobody waits. None is lost: a wake-up
 -- commits together with the messages that need it, and whoever removes one reads the queues afterwards.
 
-CREATE TYPE removed_wake_ups AS (
-  at timestamptz,    -- of the earliest; NULL if there was none
-  is_reminder bool,  -- likewise
-  was_taken bool,    -- any of them
-  last_number bigint
+CREATE TYPE new_wake_up AS (id text, at timestamptz, is_reminder bool, was_taken bool);
+
+-- An actor between `remove_wake_ups` and `add_next_wake_ups`.
+CREATE TYPE waking_actor AS (
+  id text,
+  fronts queue_fronts,
+  may_have_messages bool,
+  -- These three describe the earliest removed wake-up, if any, and then the one for messages that are due.
+  at timestamptz,
+  is_reminder bool,
+  was_taken bool,     -- any of them
+  last_number bigint  -- of those that were removed
 );
 
 CREATE FUNCTION wake_up_kind(actor text) RETURNS text IMMUTABLE
   RETURN lower(split_part(actor, '/', 1) COLLATE "C");
 
--- The caller must go on with `add_next_wake_up`.
-CREATE FUNCTION remove_wake_ups(actor text, fronts queue_fronts) RETURNS removed_wake_ups AS $$
+CREATE FUNCTION add_wake_ups(added new_wake_up[]) RETURNS void AS $$ BEGIN
+  INSERT INTO wake_ups (id, kind, at, is_reminder, was_taken)
+  SELECT id, wake_up_kind(id), at, is_reminder, was_taken FROM unnest(added);
+END $$ LANGUAGE plpgsql;
+
+-- Returns the actors in order. The caller must go on with `add_next_wake_ups`. One snapshot shows the
+-- wake-ups, the messages that need them, and the fronts, which may have retreated with one of them.
+CREATE FUNCTION remove_wake_ups(ids text[], OUT actors waking_actor[]) AS $$
 DECLARE
-  summary removed_wake_ups := (NULL, false, false, NULL)::removed_wake_ups;
-  removed record;
+  one record;
+  addresses tid[];
 BEGIN
-  FOR removed IN
-    DELETE FROM wake_ups WHERE ctid = ANY (ARRAY(
-      SELECT ctid FROM wake_ups WHERE id = actor AND number >= fronts.wake_up
-      ORDER BY number LIMIT 10000 FOR UPDATE SKIP LOCKED))
-    RETURNING at, is_reminder, was_taken, number
+  FOR one IN
+    SELECT (actor, queues.fronts, may_have_messages, at, is_reminder, was_taken, last_number)::waking_actor AS actor,
+      locked.addresses
+    FROM unnest(ids) actor LEFT JOIN LATERAL row_of(actor) stored ON true, LATERAL queues_of(actor, stored.fronts) queues,
+      LATERAL (
+        SELECT min(at) AS at, (min(at) FILTER (WHERE is_reminder) = min(at)) IS TRUE AS is_reminder,
+          bool_or(was_taken) IS TRUE AS was_taken, max(number) AS last_number, array_agg(ctid) AS addresses
+        FROM (SELECT ctid, at, is_reminder, was_taken, number FROM wake_ups WHERE id = actor AND number >= (queues.fronts).wake_up
+          ORDER BY number LIMIT 10000 FOR UPDATE SKIP LOCKED) free) locked
   LOOP
-    IF summary.at IS NULL OR removed.at < summary.at OR removed.at = summary.at AND removed.is_reminder THEN
-      summary.at := removed.at;
-      summary.is_reminder := removed.is_reminder;
-    END IF;
-    summary.was_taken := summary.was_taken OR removed.was_taken;
-    summary.last_number := greatest(summary.last_number, removed.number);
+    actors := array_append(actors, one.actor);
+    addresses := addresses || one.addresses;
   END LOOP;
-  RETURN summary;
+  IF addresses IS NOT NULL THEN DELETE FROM wake_ups WHERE ctid = ANY (addresses); END IF;
 END $$ LANGUAGE plpgsql;
 
--- Adds the wake-up that an actor needs, if any. The last three parameters describe the one for messages
--- that are due already. Returns true if there are such messages.
-CREATE FUNCTION add_next_wake_up(actor text, fronts queue_fronts, due_at timestamptz, is_for_reminder bool, is_taken bool)
-RETURNS bool AS $$
+-- Returns one row; see Outlook in wake_up_rules.h. The planner inlines it.
+--
+-- A postponed reminder stays at its former place until it is requeued. If they are too many to be
+-- read, they count as due, because none must be left behind.
+CREATE FUNCTION outlook_of(actor text, fronts queue_fronts)
+RETURNS TABLE (has_due bool, next_reminder timestamptz, next_retry timestamptz, has_postponed bool) STABLE AS $$
+  SELECT bool_or(at <= now()) IS TRUE OR count(*) FILTER (WHERE is_postponed) = 256,
+    min(at) FILTER (WHERE at > now() AND which = 'reminders'),
+    min(at) FILTER (WHERE at > now() AND which = 'retries'),
+    bool_or(is_postponed)
+  FROM unnest(all_queues()) which, LATERAL (
+    SELECT CASE which WHEN 'reminders' THEN due ELSE place END, which = 'reminders' AND due > place
+    FROM head_of_queue(actor, which, fronts, now(), CASE which WHEN 'reminders' THEN 256 ELSE 1 END)
+    UNION ALL (
+      SELECT place, false FROM queued_messages
+      WHERE id = actor AND queue = which AND which <> 'sent' AND NOT dead AND place > now() ORDER BY place LIMIT 1)
+  ) heads (at, is_postponed)
+$$ LANGUAGE sql;
+
+-- Adds the wake-up that each actor needs, if any. Returns the subscripts of those that have due messages.
+CREATE FUNCTION add_next_wake_ups(actors waking_actor[]) RETURNS int[] AS $$
 DECLARE
-  has_due bool;
-  next_reminder timestamptz;
-  next_retry timestamptz;
+  one record;
   wake_at timestamptz;
+  added new_wake_up[];
+  due int[] := '{}';
 BEGIN
-  IF is_without_messages(actor, fronts) THEN RETURN false; END IF;
-  SELECT EXISTS (SELECT FROM head_of_queue(actor, 'sent', fronts, now(), 1)),
-    (SELECT place FROM head_of_queue(actor, 'reminders', fronts, 'infinity', 1)),
-    (SELECT place FROM head_of_queue(actor, 'retries', fronts, 'infinity', 1))
-  INTO has_due, next_reminder, next_retry;
-  IF next_retry <= now() THEN
-    has_due := true;
-    next_retry := next_place(actor, 'retries');
-  END IF;
-  IF next_reminder <= now() THEN
-    PERFORM requeue_postponed(actor, fronts);
-    -- A postponed one that could not be requeued counts as due, because it must not be left behind.
-    has_due := has_due OR EXISTS (SELECT FROM head_of_queue(actor, 'reminders', fronts, now(), 1));
-    next_reminder := next_place(actor, 'reminders');
-  END IF;
-
-  wake_at := least(CASE WHEN has_due THEN due_at END, next_reminder, next_retry);
-  IF wake_at IS NOT NULL THEN
-    INSERT INTO wake_ups (id, kind, at, is_reminder, was_taken)
-    VALUES (actor, wake_up_kind(actor), wake_at,
-      (wake_at = next_reminder OR has_due AND wake_at = due_at AND is_for_reminder) IS TRUE, has_due AND is_taken);
-  END IF;
-  RETURN has_due;
-END $$ LANGUAGE plpgsql;
-
--- Returns the first place of a queue that is in the future.
-CREATE FUNCTION next_place(actor text, which text) RETURNS timestamptz AS $$ BEGIN
-  RETURN (SELECT place FROM queued_messages WHERE id = actor AND queue = which AND NOT dead AND place > now() ORDER BY place LIMIT 1);
+  FOR one IN
+    SELECT * FROM unnest(actors) WITH ORDINALITY actor, LATERAL outlook_of(actor.id, actor.fronts) WHERE may_have_messages
+  LOOP
+    IF one.has_postponed THEN PERFORM requeue_postponed(one.id, one.fronts); END IF;
+    IF one.has_due THEN due := array_append(due, one.ordinality::int); END IF;
+    wake_at := least(CASE WHEN one.has_due THEN one.at END, one.next_reminder, one.next_retry);
+    CONTINUE WHEN wake_at IS NULL;
+    added := array_append(added, (one.id, wake_at,
+      (wake_at = one.next_reminder OR one.has_due AND wake_at = one.at AND one.is_reminder) IS TRUE,
+      one.has_due AND one.was_taken)::new_wake_up);
+  END LOOP;
+  IF added IS NOT NULL THEN PERFORM add_wake_ups(added); END IF;
+  RETURN due;
 END $$ LANGUAGE plpgsql;
 
 CREATE TYPE due_actor AS (id text, is_repeated bool);
@@ -83,25 +98,27 @@ CREATE TYPE due_actor AS (id text, is_repeated bool);
 -- which no poll returns them again before `lease_end`.
 CREATE FUNCTION take_wake_ups(addresses tid[], lease_end timestamptz) RETURNS SETOF due_actor AS $$
 DECLARE
-  actor due_actor;
-  others removed_wake_ups;
-  fronts queue_fronts;
+  ids text[];
+  are_repeated bool[];
+  actors waking_actor[];
+  actor waking_actor;
+  rank int;
 BEGIN
-  FOR actor IN
-    WITH taken AS (DELETE FROM wake_ups WHERE ctid = ANY (addresses) RETURNING id, was_taken)
-    SELECT id, bool_or(was_taken) FROM taken GROUP BY id
-  LOOP
-    others := remove_wake_ups(actor.id, fronts_of(actor.id));
-    actor.is_repeated := actor.is_repeated OR others.was_taken;
-    -- The fronts are read again, because they may have retreated with one of those wake-ups.
-    fronts := fronts_of(actor.id);
-    IF fronts.sent > 0 AND is_ahead_of(fronts, pg_sequence_last_value('messages_number_seq')) THEN
+  WITH taken AS (DELETE FROM wake_ups WHERE ctid = ANY (addresses) RETURNING id, was_taken)
+  SELECT array_agg(id), array_agg(was_taken) INTO ids, are_repeated
+  FROM (SELECT id, bool_or(was_taken) AS was_taken FROM taken GROUP BY id) grouped;
+  actors := remove_wake_ups(ids);
+  FOR rank IN 1..cardinality(actors) LOOP
+    actor := actors[rank];
+    are_repeated[rank] := are_repeated[rank] OR actor.was_taken;
+    IF (actor.fronts).sent > 0 AND is_ahead_of(actor.fronts, pg_sequence_last_value('messages_number_seq')) THEN
       PERFORM forget_fronts(actor.id);
-      fronts := or_beginning(NULL);
+      actor.fronts := or_beginning(NULL);
     END IF;
-    IF add_next_wake_up(actor.id, fronts, lease_end, is_for_reminder => false, is_taken => true) THEN
-      RETURN NEXT actor;
-    END IF;
+    actors[rank] := (actor.id, actor.fronts, actor.may_have_messages, lease_end, false, true, NULL)::waking_actor;
+  END LOOP;
+  FOREACH rank IN ARRAY add_next_wake_ups(actors) LOOP
+    RETURN NEXT (ids[rank], are_repeated[rank])::due_actor;
   END LOOP;
 END $$ LANGUAGE plpgsql;
 
