@@ -1,6 +1,8 @@
 // The requests that calls, durable messages and followers need, and the limits of a prefetch.
 
+#include "goakt/actor/messages.h"
 #include "goakt/durable/storage/activation.h"
+#include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/wake_ups/prefetch.h"
 #include "goakt/stream/feed.h"
 #include "tests/unit/durable/durable_fixture.h"
@@ -58,6 +60,40 @@ TEST_CASE_FIXTURE(RoundTrips, "the receiver of a single durable message does not
   CHECK(requests_of("a", send) == 2);
   CHECK(stored("b") == "xx");
   CHECK(messages().empty());
+}
+
+TEST_CASE_FIXTURE(RoundTrips, "a grain that is activated for a reminder does not fetch it") {
+  kit.ask(actor, script([](Journal& self, ReceiveContext&) {
+            self.remind(&self, text_of("x"), {}, "r");
+          }));
+  GrainAccess(kit.system()).deactivate(grain_a, 1s);
+  kit.run();
+  REQUIRE(stored() == "(none)");
+  database->requests = 0;
+  start();
+  CHECK(database->requests == 2);  // a load and a save
+  CHECK(stored() == "x");
+  CHECK(messages().empty());
+}
+
+TEST_CASE_FIXTURE(RoundTrips, "a grain fetches if it is woken after its load has read the queues") {
+  database->hold();
+  wake_durable(kit.system(), "journal/b");
+  kit.run();
+  database->serve_without_responding();
+  const std::string_view id = "journal/c";
+  const storage::Loaded row = database->connection->load({&id, 1})->front();
+  const storage::Value text{"google.protobuf.StringValue", text_of("x").SerializeAsString()};
+  const storage::Effect send{storage::Effect::Op::send, "journal/b", 0,
+                             encode(storage::MessageBody{text})};
+  const storage::Save save{std::string(id), row.token, 1, {}, {send}, row.created};
+  const storage::Save* const saves = &save;
+  REQUIRE(database->connection->save({&saves, 1})->front().has_value());
+  REQUIRE(GrainAccess(kit.system()).find(GrainOf<Journal>("b")).tell(internal::WakeUp()));
+  kit.run();
+  database->resume();
+  kit.run();
+  CHECK(stored("b") == "x");
 }
 
 TEST_CASE_FIXTURE(RoundTrips, "a follower reads a history once for each commit") {

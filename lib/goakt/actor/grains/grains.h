@@ -238,9 +238,6 @@ class Grains final : public GrainHooks {
   // For each address with an open flush of follow_tells(), the senders of later tells. They share
   // the next flush, because each flush takes a place in a waiting queue of that node.
   std::unordered_map<std::string, Holds> next_arrivals_ GOAKT_GUARDED_BY(arrivals_mutex_);
-};  // the open flushes of follow_tells()
-
-LookupBacklog foreign_backlog_;  // for all kinds that this node lacks
 };
 
 inline Grains& grains_of(const System& system) {

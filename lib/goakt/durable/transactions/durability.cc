@@ -89,6 +89,10 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
     co_return unexpected(state_error(ErrorCode::state_unavailable, "the node's actors are paused"));
   // The callers should learn of an outage at once, as those of a running actor do.
   if (Status health = client_->health(); !health) co_return health;
+  // The wake-up that has activated the grain waits in the control queue, ahead of this task.
+  post(pid_of(cell_), [](Cell& cell) {
+    if (Durability* const self = durability_of(cell)) self->due_.wake_ups().precede_load();
+  });
   PendingRequest pending(ctx, *client_, storage::Load{id_});
   Result<storage::Response> response = co_await pending;
   if (!response) co_return unexpected(std::move(response).error());

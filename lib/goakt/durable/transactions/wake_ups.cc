@@ -16,12 +16,12 @@ bool WakeUps::add(std::uint64_t origin, std::string_view prefetch,
                   std::optional<storage::Activation>& activation) {
   std::erase_if(origins_, [](std::uint64_t earlier) { return !is_waiting(earlier); });
   if (origin_kind(origin) == OriginKind::slot) origins_.push_back(origin);
-  std::optional<storage::Prefetch> prefetched = storage::decode_prefetch(prefetch);
   const bool has_owed = std::exchange(owes_messages_, true);
   if (!activation) {
-    announced_ = prefetched && !has_owed ? prefetched->message.number : 0;
+    is_woken_during_load_ = true;
     return false;
   }
+  std::optional<storage::Prefetch> prefetched = storage::decode_prefetch(prefetch);
   if (prefetched && activation->accept(*std::move(prefetched))) {
     owes_messages_ = has_owed || activation->has_messages_left();
     acknowledge();
@@ -32,15 +32,14 @@ bool WakeUps::add(std::uint64_t origin, std::string_view prefetch,
 }
 
 void WakeUps::on_load(storage::Loaded& row) {
-  const std::int64_t announced = std::exchange(announced_, 0);
-  const bool has_announced = row.lone_message && row.lone_message->number == announced;
-  // A wake-up may be for a message that was committed after the load had read the queues.
-  if ((owes_messages_ || !origins_.empty()) && !has_announced) {
+  if (std::exchange(is_woken_during_load_, false)) {
     row.has_due_messages = true;
     row.lone_message.reset();
   }
-  if (!row.lone_message) return;
-  owes_messages_ = true;
+  // An expiry may give up those that wait, and only a fetch leaves them out.
+  if (!row.waiting.empty()) row.lone_message.reset();
+  if (row.has_due_messages && !row.lone_message) return;
+  owes_messages_ = row.has_due_messages;
   acknowledge();
 }
 

@@ -25,7 +25,12 @@ class WakeUps {
   // Returns true if the activation has to fetch. There is none during a load.
   bool add(std::uint64_t origin, std::string_view prefetch,
            std::optional<storage::Activation>& activation);
-  // Corrects the row for the wake-ups that have arrived during its load.
+
+  // All wake-ups so far have reached the grain before its load was sent, so the load shows their
+  // messages.
+  void precede_load() { is_woken_during_load_ = false; }
+
+  // Corrects the row for the other wake-ups, and acknowledges those that need no fetch.
   void on_load(storage::Loaded& row);
   void on_response(const storage::Activation& activation, bool was_fetch, bool has_fetched_any);
   // The grain has ended. Wakes its next activation if messages are owed.
@@ -40,8 +45,9 @@ class WakeUps {
   void acknowledge();
 
   std::vector<std::uint64_t> origins_;  // of those that wait for a fetch
-  // During a load, the number of a prefetched message if nothing else is owed. Otherwise 0.
-  std::int64_t announced_ = 0;
+  // One has arrived that may be for a message that was committed after the load had read the
+  // queues.
+  bool is_woken_during_load_ = false;
   bool owes_messages_ = false;
 };
 
