@@ -45,7 +45,7 @@ def running(node):
 def single_node(folder, **environment):
     """Each call is another process with the same data directory."""
     (folder / "node.log").unlink(missing_ok=True)
-    with Node(folder, plugin_flag(), "--state.engine=sqlite", environment=environment) as node:
+    with Node(folder, plugin_flag(), f"--data.dir={folder}/data", environment=environment) as node:
         yield node.ready()
 
 
