@@ -59,8 +59,11 @@ struct Model {
     for (const auto& [path, actor] : running) {
       if (is_declared(path, stored, view(), true) && hold_of(stored, path) != Hold::retired)
         observed.running[path] = actor.started.kind == "b";
-      if (top_of(path) == path) observed.kinds[path] = actor.started.kind;
     }
+    looked_up = names_in_doubt(submission, observed, view(), true, declarations_in(stored));
+    for (const auto& [path, actor] : running)
+      if (top_of(path) == path && looked_up.contains(path))
+        observed.kinds[path] = actor.started.kind;
     records::Transaction transaction(stored);
     Changes changes = submit(submission, observed, view(), true, transaction);
     written = commit(transaction);
@@ -128,6 +131,7 @@ struct Model {
   records::Snapshot stored;
   std::map<std::string, Running> running;
   std::size_t written = 0;
+  std::set<std::string> looked_up;
 };
 
 Declaration one(const std::string& kind, const std::string& source = "shop") {
@@ -254,6 +258,19 @@ TEST_CASE("a change of the count adds or removes the highest numbers, and leaves
   CHECK(describe(model.apply(shop({{"g", many("b", 1)}}))) == "stop g-1!;stop g-2!;");
   model.settle();
   CHECK(model.names() == "g-0");
+}
+
+TEST_CASE("only the names of its source that do not run are looked up for a submission") {
+  Model model(1);
+  model.apply({"other", {{"theirs", one("a", "other")}}});
+  model.apply(shop({{"g", many("b", 2)}}));
+  model.settle();
+  model.end("theirs");
+  model.end("g-0");
+  model.apply(shop({{"g", many("b", 2)}}));
+  CHECK(model.looked_up.empty());
+  model.apply(shop({{"g", many("b", 3)}, {"spawned/c", one("a")}}));
+  CHECK((model.looked_up == std::set<std::string>{"g-0", "g-2", "spawned", "spawned/c"}));
 }
 
 TEST_CASE("a restart or a stop is a loss only if the actor has state, and covers its children") {

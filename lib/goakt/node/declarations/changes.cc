@@ -140,6 +140,24 @@ std::set<std::string> spread_kinds_of(const Declarations& all) {
 
 }  // namespace
 
+std::set<std::string> names_in_doubt(const Submission& submission, const Observed& observed,
+                                     const cluster::ClusterView& view, bool is_clustered,
+                                     const Declarations& before) {
+  Changes ignored;
+  const Declarations after = merge_submission(before, submission, ignored);
+  std::set<std::string> names;
+  if (after == before) return names;
+  for (const Declarations* const declarations : {&before, &after}) {
+    const Wanted wanted = wanted_actors(*declarations, view, is_clustered);
+    for (const auto& [path, actor] : wanted.actors) {
+      if (actor.declared().source != submission.source) continue;
+      for (const std::string& name : {path, top_of(path)})
+        if (!observed.running.contains(name)) names.insert(name);
+    }
+  }
+  return names;
+}
+
 Changes submit(const Submission& submission, const Observed& observed,
                const cluster::ClusterView& view, bool is_clustered,
                records::Transaction& transaction) {

@@ -23,8 +23,8 @@ struct Observed {
   std::set<std::string> taken = {};
   // False if a member has not responded.
   bool is_complete = true;
-  // All top-level actors, declared or not, with their kinds. That of an actor which waits for a
-  // member is empty. They are needed only if the declarations change.
+  // The actors, declared or not, that have one of the names_in_doubt(), with their kinds. That of
+  // an actor which waits for a member is empty.
   std::map<std::string, std::string> kinds = {};
 };
 
@@ -70,6 +70,13 @@ struct Changes {
   std::set<std::string> spread_kinds = {};
   std::set<std::string> unspread_kinds = {};
 };
+
+// Returns the names that the submission concerns, and of which no member has said that they run.
+GOAKT_INTERNAL_API std::set<std::string> names_in_doubt(const Submission& submission,
+                                                        const Observed& observed,
+                                                        const cluster::ClusterView& view,
+                                                        bool is_clustered,
+                                                        const Declarations& before);
 
 // Writes the declarations, retires the actors that no longer satisfy them, and ends the other holds
 // of this source and of the configuration. The transaction depends on all declarations, so two

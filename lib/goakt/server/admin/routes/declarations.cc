@@ -31,6 +31,8 @@ namespace {
 
 constexpr std::size_t kShownRefusals = 32;
 constexpr std::size_t kNamedLosses = 5;
+// A listing of the registry takes a request for each partition, and reads all actors and grains.
+constexpr std::size_t kSingleLookups = 200;
 
 // A document that has been read, and what the members were running then.
 struct SubmittedDocument {
@@ -181,20 +183,29 @@ Result<std::vector<cluster::Host>> hosts_for_declarations(const operations::Loca
 }
 
 // See Observed::kinds.
-Result<std::map<std::string, std::string>> kinds_of_top_level_actors(
-    const operations::LocalNode& node) {
+Result<std::map<std::string, std::string>> kinds_of_actors(const std::set<std::string>& names,
+                                                           const operations::LocalNode& node) {
   std::map<std::string, std::string> kinds;
+  if (names.empty()) return kinds;
   if (node.registry() == nullptr) {
-    for (const auto& [name, reason] : node.stored().waiting()) kinds[name];
+    for (const auto& [name, reason] : node.stored().waiting())
+      if (names.contains(name)) kinds[name];
     for (const Pid& actor : LocalActors(node.system()).top_level_actors())
-      kinds[actor.name()] = actor.kind();
+      if (names.contains(actor.name())) kinds[actor.name()] = actor.kind();
     return kinds;
   }
   const cluster::PlacementService& placement = node.registry()->maintenance.placement();
-  GOAKT_TRY(const auto located, coro::block_on([&] { return placement.locate_actors(); }));
-  for (const auto& [name, member] : located) kinds[name];
-  GOAKT_TRY(const auto actors, coro::block_on([&] { return placement.find_actors(); }));
-  for (const cluster::PlacedActor& actor : actors) kinds[actor.name] = actor.kind;
+  const std::set<std::string> whole_registry{std::string()};
+  for (const std::string& query : names.size() > kSingleLookups ? whole_registry : names) {
+    const std::size_t known = kinds.size();
+    GOAKT_TRY(const auto located, coro::block_on([&] { return placement.locate_actors(query); }));
+    for (const auto& [name, member] : located)
+      if (names.contains(name)) kinds[name];
+    if (kinds.size() == known) continue;
+    GOAKT_TRY(const auto actors, coro::block_on([&] { return placement.find_actors(query); }));
+    for (const cluster::PlacedActor& actor : actors)
+      if (names.contains(actor.name)) kinds[actor.name] = actor.kind;
+  }
   return kinds;
 }
 
@@ -271,9 +282,9 @@ OrProblem<SubmittedDocument> read_submission(const Request& request, const Route
   submitted.document = *std::move(document);
   submitted.accepts_losses = request.dry_run || query_flag(request, "acceptLosses");
   submitted.observed = collect_declared_reports(request, here, node).observed;
-  std::erase_if(context.current, [&](const auto& entry) { return entry.second.source != source; });
-  if (context.current == submitted.submission.declarations) return submitted;
-  auto kinds = kinds_of_top_level_actors(node);
+  const auto names = declarations::names_in_doubt(
+      submitted.submission, submitted.observed, node.view(), context.is_clustered, context.current);
+  auto kinds = kinds_of_actors(names, node);
   if (!kinds) return problem(kinds.error());
   submitted.observed.kinds = *std::move(kinds);
   return submitted;
