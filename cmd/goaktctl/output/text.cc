@@ -33,6 +33,9 @@ std::vector<Character> characters(std::string_view text) {
 }  // namespace
 
 std::size_t display_width(std::string_view text) {
+  // A table measures each cell several times, and nearly all are ASCII.
+  const auto is_ascii = [](char c) { return static_cast<unsigned char>(c) < 0x80; };
+  if (std::ranges::all_of(text, is_ascii)) return text.size();
   std::size_t width = 0;
   for (const Character& c : characters(text)) width += c.width;
   return width;

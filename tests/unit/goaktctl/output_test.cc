@@ -69,6 +69,8 @@ TEST_CASE("a text has the width that Unicode gives its characters") {
   CHECK(display_width("น้ำ") == 2);
   CHECK(display_width("e\xCC\x81") == 1);
   CHECK(display_width("\xF0xyz") == 4);
+  CHECK(display_width("a\t\x7F") == 3);
+  CHECK(display_width("ä\t\x7F") == 3);
 }
 
 TEST_CASE("control characters are not printed") {
