@@ -147,13 +147,11 @@ HandlerResult get_kind(const Request& request, const Router& here,
   Json nodes = Json::array();
   for (const cluster::Member& member : members) {
     const auto document = Json::parse(responses.next().body);
-    if (!document || !document->is_object()) continue;
-    for (const std::string& item :
-         Fields(*document).raws("items").value_or(std::vector<std::string>())) {
-      auto kind = Json::parse(item);
-      if (!kind || !names::is_same_type(kind->text("name"), wanted)) continue;
+    if (!document) continue;
+    for (const Json& kind : document->items("items")) {
+      if (!names::is_same_type(kind.text("name"), wanted)) continue;
       nodes.push_back(member.name);
-      if (!found || member.is_self) found = *std::move(kind);
+      if (!found || member.is_self) found = kind;
     }
   }
   if (!found)
