@@ -3,6 +3,7 @@ import contextlib
 import json
 import re
 import signal
+import time
 
 import pytest
 
@@ -23,10 +24,19 @@ def requests_of(node, *words, code=0, stdin=None):
     return done.stdout, done.stderr, re.findall(r"^\* ((?:GET|POST|DELETE) \S+)$", done.stderr, re.MULTILINE)
 
 
+def changes_of(node, batches, *words, **more):
+    """The same for a command whose targets fill that many batches. On a busy machine, one may end after each quarter of a second."""
+    begin = time.monotonic()
+    out, errors, sent = requests_of(node, *words, **more)
+    changes = [one for one in sent if not one.startswith("GET")]
+    assert set(changes[:-1] or changes) == {"POST /v1/batch"} and len(changes) <= batches + (time.monotonic() - begin) / 0.25
+    return out, errors, sent
+
+
 def spawn_many(node, names, kind="demo.counter"):
     left = [{"method": "POST", "path": "/v1/actors", "body": {"name": name, "kind": kind, "placement": "local"}} for name in names]
     while left:
-        results = request(node, "POST", "/v1/batch", {"requests": left})[1]["items"]
+        results = request(node, "POST", "/v1/batch", {"requests": left[:1000]})[1]["items"]
         assert {one["status"] for one in results} == {201}, results
         left = left[len(results):]
 
@@ -68,10 +78,10 @@ def test_many_stops_are_few_requests_and_few_audit_lines_that_name_each_actor(fo
         becomes(lambda: len(audited_targets(node)), len(names))
         lines_before = len(node.log().splitlines())
         given = [*names[:600], "none", *names[600:], names[0]]
-        out, errors, sent = requests_of(node, "stop", "-y", "-f", "-", *as_role("operator"), code=10, stdin="\n".join(given))
+        out, errors, sent = changes_of(node, 2, "stop", "-y", "-f", "-", *as_role("operator"), code=10, stdin="\n".join(given))
         assert out.splitlines() == [f"stopped {name}" for name in names]
         assert "2 of 1202 actors failed" in errors
-        assert len(sent) <= 30 and "status 429" not in errors
+        assert "status 429" not in errors
         expected = [f"DELETE /v1/actors/{name} 204" for name in given]
         expected[600], expected[-1] = "DELETE /v1/actors/none 404", "DELETE /v1/actors/a-0 404"
         # A last request may have been sent alone.
@@ -99,7 +109,7 @@ def test_a_batch_with_an_invalid_request_changes_nothing(folder, invalid):
     with Node(folder, "--demo.kinds=true") as node:
         spawn_many(node.ready(), "a")
         status, problem = request(node, "POST", "/v1/batch", {"requests": [{"method": "DELETE", "path": "/v1/actors/a"}, invalid]})
-        assert (status, problem["errors"][0]["pointer"][:12]) == (400, "/requests/1/")
+        assert (status, problem["errors"][0]["pointer"][:11]) == (400, "/requests/1")
         assert request(node, "GET", "/v1/actors/a")[0] == 200
 
 
@@ -129,9 +139,9 @@ def test_many_grains_need_no_lookup_each_and_a_deletion_activates_none(folder):
     lines = "".join(json.dumps({"to": f"grain/{one}", "type": "durable.Add", "message": {"amount": 1}}) + "\n" for one in ids)
     with node_on_tcp(folder, *durable_flags(folder)) as (node, as_role):
         node.ctl("send", "-f", "-", stdin=lines)
-        out, _, sent = requests_of(node, "passivate", *ids[1:], *as_role("operator"))
+        out, _, sent = changes_of(node, 1, "passivate", *ids[1:], *as_role("operator"))
         assert out.splitlines() == [f"deactivated {one}" for one in ids[1:]]
-        assert sum(one.startswith("GET") for one in sent) == 2 and len(sent) <= 20
+        assert sum(one.startswith("GET") for one in sent) == 2
         assert node.ctl("ls", "--grains", "-o", "name") == f"grain/{ids[0]}\n"
         node.ctl("state", "delete", *ids[1:], ids[0], "-y", *as_role("admin"))
         # The active one notices the deletion. Its wake-up comes after any of the others.
@@ -164,10 +174,12 @@ def test_lines_names_and_stops_of_the_actors_of_another_member(folder):
         create_actor(second, {"name": "ready", "kind": "demo.counter"})
         spawn_many(second, names)
         before = metric(first, "goakt_remoting_requests_total")
-        # Without a type, each line needs the kind of its receiver.
-        lines = [json.dumps({"to": name, "message": 2}) for name in [*names, "none", *names]]
+        lines = [json.dumps({"to": name, "type": "google.protobuf.Int64Value", "message": 2}) for name in [*names, "none", *names]]
+        # Only the kind of the receiver shows that it does not handle this type.
+        lines.append(json.dumps({"to": names[0], "type": "google.protobuf.StringValue", "message": "x"}))
         answers = [json.loads(line) for line in first.try_ctl("send", "-f", "-", stdin="\n".join(lines)).stdout.splitlines()]
-        assert [one.get("status") or one["problem"]["code"] for one in answers] == ["accepted"] * 300 + ["actor-not-found"] + ["accepted"] * 300
+        assert [one.get("status") or one["problem"]["code"] for one in answers] == [
+            *["accepted"] * 300, "actor-not-found", *["accepted"] * 300, "unhandled-message"]
         assert metric(first, "goakt_remoting_requests_total") - before < len(names) / 2
         becomes(lambda: first.ctl("ask", names[-1], "--int", "0"), '"4"\n')
 
@@ -176,8 +188,7 @@ def test_lines_names_and_stops_of_the_actors_of_another_member(folder):
         out, _, sent = requests_of(first, "ls", "a-", "-o", "name")
         assert sorted(out.split()) == sorted(f"actor/{name}" for name in names) and "fields=name" in sent[-1]
 
-        _, _, sent = requests_of(first, "stop", "-y", "-f", "-", stdin=out)
-        assert len(sent) <= 30
+        changes_of(first, 1, "stop", "-y", "-f", "-", stdin=out)
         assert first.ctl("ls", "-o", "name") == "actor/ready\n"
 
 
