@@ -48,6 +48,9 @@ def check_commands(here, first, second):
     assert "demo.counter" in first.ctl("placement", "get", "-o", "yaml")
     assert "demo.counter" not in here.ctl("placement", "get", "-o", "yaml")
     assert "would" in here.ctl("stop", "far", "--dry-run", "--dc", "nyc")
+    assert here.ctl("stop", "far", "none", "--dry-run", "--dc", "nyc", code=10).startswith("would stop far\n")
+    assert here.ctl("restart", "far", "none", "far", "-o", "name", "--dc", "nyc", code=10).startswith("actor/far\nactor/far\n")
+    here.ctl("send", "far", "--string", "hello", "--count", "3", "--dc", "nyc")
     assert document(here, "drain", "nyc-1", "-y", "--dc", "nyc")["state"] == "succeeded", "an operation is followed"
     assert document(first, "get", "far")["node"] == "nyc-0"
     here.ctl("uncordon", "nyc-1", "--dc", "nyc")
