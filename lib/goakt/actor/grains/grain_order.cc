@@ -124,12 +124,7 @@ void Grains::await_leftovers(const GrainId& id, const Address& predecessor) {
   Shard& shard = shard_of(id);
   MutexLock lock(shard.mutex);
   ++shard.queues[id].predecessors;
-  const auto end = [](Queue& queue) {
-    --queue.predecessors;
-    // A grain that is ending may not have taken them into its mailbox.
-    std::ranges::stable_partition(
-        queue.messages, [](const Waiting& one) { return one.source == GrainSource::left_over; });
-  };
+  const auto end = [](Queue& queue) { --queue.predecessors; };
   begin_flush(
       {id,
        predecessor,
@@ -283,6 +278,10 @@ void Grains::end_flush(const GrainId& id, const std::function<void(Queue&)>& end
   MutexLock lock(shard.mutex);
   const auto queue = shard.queues.find(id);
   if (queue == shard.queues.end()) return;  // The system has stopped.
+  // What the flush has followed may still be here, if the grain is ending or a node has failed.
+  std::ranges::stable_partition(queue->second.messages, [&](const Waiting& one) {
+    return !is_held(id, queue->second, one.message, one.source);
+  });
   end(queue->second);
   const Pid actor = find(id);
   const bool is_waiting = RemoteAccess::held_grain(actor).has_value();
