@@ -224,6 +224,23 @@ def test_a_tree_that_starts_during_an_outage_gets_the_snapshots_of_its_children_
             assert sums(node, "site/pump") == [7]
 
 
+def test_a_tree_that_also_moves_during_an_outage_gets_the_snapshots_of_its_children_afterwards(folder):
+    declared = '--actors={"name": "site", "kind": "demo.echo"}'
+    with Postgres(folder) as database:
+        cluster = Cluster(folder, 2, plugin_flag(), "--demo.kinds=true", "--state.engine=postgres", f"--state.postgres.url={database.url}")
+        with cluster.start(0, declared).ready() as node:
+            node.ctl("spawn", "pump", "--parent", "site", "--kind", "stored.sum")
+            add(node, "site/pump", 7)
+            node.stop()
+        node.log_path.unlink()
+        database.stop()
+        with cluster.start(0, declared).ready() as source, cluster.start(1).ready() as target:
+            cluster.settled()
+            source.ctl("move", "site", "--to", cluster.id(1), "--yes")
+            database.start()
+            assert sums(target, "site/pump") == [7]
+
+
 def test_a_shutdown_stores_a_snapshot_that_no_other_member_can_read(folder):
     with Postgres(folder) as database:
         cluster = Cluster(folder, 2, plugin_flag(), "--state.engine=postgres", f"--state.postgres.url={database.url}", "--shutdown.linger=1ms")

@@ -81,21 +81,6 @@ class Meter final : public Counter {
   static constexpr auto checkpoint_interval = 2s;
 };
 
-// It saves no snapshot, so it starts without the database. Its child "own" saves one.
-class Shell final : public goakt::Actor {
- public:
-  explicit Shell(World* world) : world_(world) {}
-
-  void begin(const goakt::PostStart&, goakt::ReceiveContext& ctx) {
-    CHECK(ctx.spawn<Counter>("own", {}, world_));
-  }
-
-  static constexpr auto handles = goakt::handlers(&Shell::begin);
-
- private:
-  World* world_;
-};
-
 goakt::TestPlugin counters(World& world, bool has_hook = false) {
   return [&world, has_hook](goakt::Plugin& plugin) {
     plugin.actor<Counter>("counter", {}, &world);
@@ -296,27 +281,6 @@ TEST_CASE("stored actors: a start hook does not replace a snapshot that it canno
     world.unreadable.clear();
     CHECK(add(cluster, "site") == 7);
   }
-}
-
-TEST_CASE(
-    "stored actors: a tree that starts and moves in an outage gets its snapshots afterwards") {
-  World world;
-  TestCluster cluster(1, {.nodes = 2}, [&world](goakt::Plugin& plugin) {
-    counters(world)(plugin);
-    plugin.actor<Shell>("shell", {}, &world);
-  });
-  spawn(cluster, 0, "shell", "shell");
-  add(cluster, "shell/own", 7);
-  for (const std::size_t node : {1U, 0U}) cluster.stop(node);
-  for (const std::size_t node : {0U, 1U}) cluster.disconnect_database(node);
-  for (const std::size_t node : {0U, 1U}) cluster.restart(node);
-  spawn(cluster, 0, "shell", "shell");
-  REQUIRE(add(cluster, "shell/own") == 0);
-  cluster.stop(0);
-  REQUIRE(cluster.node_of("shell") == 1U);
-  cluster.heal();
-  cluster.advance(30s);
-  CHECK(add(cluster, "shell/own") == 7);
 }
 
 TEST_CASE("stored actors: a start hook takes the place of one, with its snapshots") {
