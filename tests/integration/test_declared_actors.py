@@ -294,6 +294,15 @@ def test_a_cluster_places_declared_actors_explains_what_it_cannot_and_then_rests
         eventually("no thread is left for the declarations", lambda: not any(has_thread_for_declarations(node) for node in nodes))
 
 
+def test_a_cluster_finds_the_running_actors_of_few_and_of_many_declared_names(folder):
+    with Cluster(folder, 1, DEMO).start(0) as node:
+        node.ready().ctl("spawn", "found", "--kind", "demo.echo")
+        # A few names are looked up one by one, and many in a listing of the registry.
+        for new in (echo("new", count=2), echo("new", count=300)):
+            assert [step for step in steps(diff(node, new, echo("found"))) if step[0] != "start"] == [("adopt", "found", False)]
+            assert "differs from demo.echo" in refused(put(node, new, counter("found"), query="dryRun=true"))["/actors/1/kind"]
+
+
 @pytest.mark.slow
 def test_listed_actors_and_their_children_outlast_their_node_and_a_stop_outlasts_a_restart(folder):
     cluster = Cluster(folder, 3, DEMO, *listed(echo("bound", relocatable=False), echo("child", parent="bound"), echo("unwanted")))
