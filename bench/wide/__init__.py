@@ -1,0 +1,1 @@
+"""The benchmark of every command and route; __main__.py describes it."""
