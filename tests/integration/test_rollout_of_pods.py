@@ -33,7 +33,7 @@ def await_ready(node):
 
 
 def kinds_on(node):
-    return sorted(actor["kind"] for actor in request(node, "GET", "/v1/actors")[1]["items"])
+    return sorted(actor["actorKind"] for actor in request(node, "GET", "/v1/actors")[1]["items"])
 
 
 def await_rejection(old, new):
