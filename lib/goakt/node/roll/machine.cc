@@ -347,12 +347,15 @@ class Advance : Transition {
   }
 
   void begin_watch() {
+    // Later nodes need no share, because drains move work to the updated ones.
+    if (!roll_.has_shared && member()->state == "active" && !ignores(kComparison)) {
+      // The watch begins with the next step, so that these moves take none of its time.
+      roll_.has_shared = true;
+      step_.share = roll_.node;
+      return;
+    }
     roll_.state = RollState::watching;
     roll_.watched_since = seen_.now;
-    // Later nodes need no share, because drains move work to the updated ones.
-    if (roll_.has_shared || member()->state != "active" || ignores(kComparison)) return;
-    roll_.has_shared = true;
-    step_.share = roll_.node;
   }
 
   void end_verification() {
