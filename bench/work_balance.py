@@ -213,13 +213,13 @@ def busy_moves(stack: contextlib.ExitStack, options: argparse.Namespace) -> tupl
 
 
 def overload(stack: contextlib.ExitStack, options: argparse.Namespace) -> tuple[Run, bool, str]:
-    """The short form does not count the calls of the first timeout, in which a backlog can still be a burst."""
-    run, paths, capacity = Run(stack), grains("busy", options.grains), 3 * 1000 // 20
-    begin, end = (5, 20) if options.quick else (0, 60)
+    """The short form makes fewer and longer calls, and does not count the first seconds, in which a backlog can still be a burst."""
+    milliseconds, begin, end = (100, 10, 30) if options.quick else (20, 0, 60)
+    run, paths, capacity = Run(stack), grains("busy", options.grains), 3 * 1000 // milliseconds
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    run.activate_evenly(paths[:300])
+    run.activate_evenly(paths[:150])
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        load = pool.submit(busy.offer, run.ports, lambda: random.choice(paths), {"ms": 20}, 10 * capacity, lambda seconds, _: seconds >= end)
+        load = pool.submit(busy.offer, run.ports, lambda: random.choice(paths), {"ms": milliseconds}, 10 * capacity, lambda seconds, _: seconds >= end)
         time.sleep(end - 5)
         found = sorted({finding["check"] for finding in findings(run.cluster.started[0])})
         outcomes = load.result()
@@ -238,17 +238,17 @@ def shifting(stack: contextlib.ExitStack, options: argparse.Namespace) -> tuple[
         run.callers.call_once(run.ports[number % 3], paths, {})
     rates = []
     for paths in phases:
-        run.callers.keep_busy(run.ports, paths, {"ms": 10})
+        run.callers.keep_busy(run.ports, paths, {"ms": 40 if options.quick else 10})
         time.sleep(WINDOW)
         rates.append(rate(run.callers))
         time.sleep(20 - WINDOW)
         run.callers.stop()
-    # No grain has moved in the first seconds of the first phase.
     average = rate(run.callers, 20 * len(phases))
     nodes = collections.defaultdict(list)
     for _, path, reply in run.callers.calls:
         nodes[path].append(reply["node"])
     most = max(len(list(itertools.groupby(of_grain))) - 1 for of_grain in nodes.values())
+    # No grain has moved in the first seconds of the first phase, so rates[0] is that of one node.
     return run, average >= 2 * rates[0] and most <= 2, (
         f"{average:.0f} calls/s, which is {average / rates[0]:.1f} times the rate of one node; the most moves of one grain: {most}")
 

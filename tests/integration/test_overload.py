@@ -12,14 +12,14 @@ from support.findings import check_says, wait_until_announced
 from support.postgres import Postgres
 from support.waiting import eventually
 
-WORK = {"ms": 40}
+WORK = {"ms": 100}
 
 
 def flood(port, paths, node, subject):
     """Calls at ten times the capacity of a node until it reports that subject, and returns the calls that were refused."""
     has_reported = threading.Event()
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        load = pool.submit(busy.offer, [port], paths.__next__, WORK, 250, lambda *_: has_reported.is_set())
+        load = pool.submit(busy.offer, [port], paths.__next__, WORK, 100, lambda *_: has_reported.is_set())
         try:
             check_says(node, {"congested": subject})
             wait_until_announced(node, "congested", 1)
