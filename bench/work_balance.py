@@ -236,12 +236,13 @@ def shifting(stack: contextlib.ExitStack, options: argparse.Namespace) -> tuple[
     run.await_quiet()
     for number, paths in enumerate(phases):
         run.callers.call_once(run.ports[number % 3], paths, {})
-    rates = []
+    rates, divided = [], []
     for paths in phases:
-        run.callers.keep_busy(run.ports, paths, {"ms": 40 if options.quick else 10})
+        run.callers.keep_busy(run.ports, paths, {"ms": 80 if options.quick else 10})
+        begin = time.monotonic()
         time.sleep(WINDOW)
         rates.append(rate(run.callers))
-        time.sleep(20 - WINDOW)
+        divided.append(run.watch(20, lambda hot=paths: max(run.callers.division(run.cluster, hot)) <= 6, begin))
         run.callers.stop()
     average = rate(run.callers, 20 * len(phases))
     nodes = collections.defaultdict(list)
@@ -250,7 +251,8 @@ def shifting(stack: contextlib.ExitStack, options: argparse.Namespace) -> tuple[
     most = max(len(list(itertools.groupby(of_grain))) - 1 for of_grain in nodes.values())
     # No grain has moved in the first seconds of the first phase, so rates[0] is that of one node.
     return run, average >= 2 * rates[0] and most <= 2, (
-        f"{average:.0f} calls/s, which is {average / rates[0]:.1f} times the rate of one node; the most moves of one grain: {most}")
+        f"{average:.0f} calls/s, which is {average / rates[0]:.1f} times the rate of one node; the most moves of one grain: {most}; "
+        f"at most six busy grains on a node: {', '.join(map(time_text, divided))}")
 
 
 def pekko(stack, peers):
