@@ -70,15 +70,18 @@ void shifting_hot_spots(Deployment& cluster) {
   within(0s, "the grains stay", [&] { return work::restless(all, cluster.nodes()); });
 }
 
-// Each hot spot lasts for 20 seconds, and must be divided early enough to double the rate.
+// Each hot spot lasts for 20 seconds, and its node must lose half of it early enough to double the
+// rate. A call can activate a moving grain on another node than its target.
 void brief_hot_spots(Deployment& cluster) {
   outwait_spread();
   const work::Grains all = activate_on_each(12, cluster);
-  for (auto first = all.begin(); first != all.end(); first += 12) {
+  auto first = all.begin();
+  for (Node* const source : cluster.nodes()) {
     const work::Grains hot(first, first + 12);
+    first += 12;
     const TimePoint end = os::now() + 20s;
     work::keep_busy(hot, 10ms);
-    await_division(10s, hot, cluster.nodes(), 5);
+    await_division(10s, hot, {source}, 6);
     os::sleep(end - os::now());
     work::keep_busy(hot, 0ms);
   }
