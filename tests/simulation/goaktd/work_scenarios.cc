@@ -247,7 +247,7 @@ void rebalance_by_work_has_a_successor(Deployment& cluster) {
   Node& owner = *pick(without(cluster.nodes(), busy));
   const work::Grains grains = activate_on(busy, 6, cluster);
   work::keep_busy(grains, kLongHandlerTime);
-  os::sleep(8s);
+  os::sleep(4s);  // The node is saturated, but no automatic round is due yet.
   const Operation rebalance(owner, "/v1/placement/rebalance", {{"by", "work"}, {"minAgeMs", 0}});
   owner.kill();
   os::sleep(30s);
