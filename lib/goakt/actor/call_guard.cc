@@ -82,11 +82,17 @@ Status CallGuard::check_mailbox(const Pid& receiver, const Queue& threads, Durat
   if (has_own_order(cell)) return {};
   WaitEstimate& mailbox = mailboxes_[receiver];
   mailbox.observe(length, cell.processed.load(std::memory_order_relaxed), now);
+  // An actor that rarely gets a turn needs long to prove its pace, so that of its threads vouches
+  // for a single measurement.
+  const bool would_time_out =
+      mailbox.would_time_out(length, timeout, now) ||
+      (mailbox.may_outlast(length, timeout) &&
+       threads.estimate.would_time_out(length * threads.length, timeout, now));
   // Many overloaded actors with one message each would still keep the queue of the threads long.
   if (mailbox.is_overloaded_for(timeout, now)
           ? mailbox.may_outlast(length, timeout / kMailboxWaitDivisor) ||
                 threads.estimate.may_outlast(threads.length, timeout / kThreadWaitDivisor)
-          : mailbox.would_time_out(length, timeout, now))
+          : would_time_out)
     return refuse(mailbox, "it", timeout, now);
   mailbox.note_admission(now);
   return {};
