@@ -21,8 +21,6 @@ constexpr Budget kBudgetTable[] = {
     {"counts-remote.ask-actor.allocations", 7},
     {"counts-remote.ask-actor.round-trips", 1.1},
     {"counts-remote.ask-256.allocations", 8},
-    // A claim needs a round trip less in a run in which the node owns the key of its own session.
-    // These limits are for the other runs.
     {"counts-cluster.spawn-one.allocations", 150},
     {"counts-cluster.spawn-one.round-trips", 3.9},
     {"counts-cluster.activate-one.allocations", 160},
