@@ -1,4 +1,5 @@
 """Calls the functions of a PostgreSQL store directly, in situations that a node cannot bring about at will."""
+import concurrent.futures
 import re
 
 import pytest
@@ -21,7 +22,7 @@ def poll(column, bookmark=""):
 
 @pytest.fixture
 def store(folder):
-    with Postgres(folder, "autovacuum=off") as database:
+    with Postgres(folder, "autovacuum=off", "shared_preload_libraries=pg_stat_statements") as database:
         with Node(folder, *node_flags(database.url), f"--state.timeout={DEADLINE}s") as node:
             node.ready()
             eventually("the store exists", lambda: activate(node, "a") == 200)
@@ -83,3 +84,41 @@ def test_saves_that_share_their_statements_keep_their_own_verdicts_and_replies(s
     stored = store.sql("SET bytea_output = escape", "SELECT id, state, key, body FROM goakt.actors JOIN goakt.replies USING (id) "
                        "WHERE id ^@ 'k/' AND expires > now() ORDER BY id, key")
     assert stored.split() == ["k/3|v1|a|renewed", "k/4|v2|a|later", "k/4|v2|b|other"]
+
+
+def test_due_reminders_take_as_many_statements_for_many_grains_as_for_few(store):
+    def statements_for(count):
+        ids = [f"k/{count}-{number:02}" for number in range(count)]
+        store.sql(f"INSERT INTO goakt.actors (id) SELECT unnest(ARRAY{ids})",
+                  f"INSERT INTO goakt.messages (id, kind, name, body, due) SELECT unnest(ARRAY{ids}), 'reminder', 'r', '', now()",
+                  f"INSERT INTO goakt.wake_ups (id, kind, at) SELECT unnest(ARRAY{ids}), 'k', now()")
+        saves = ("ARRAY(SELECT (id, token, created, 1, 't', '', '', 0, ARRAY[(number, NULL, false)::goakt.handled_message], NULL, NULL, "
+                 "NULL, NULL, NULL, NULL)::goakt.actor_save FROM goakt.actors JOIN goakt.messages USING (id) "
+                 f"WHERE id = ANY (ARRAY{ids}) ORDER BY id)")
+        *counts, statements = store.sql(
+            "SET pg_stat_statements.track = 'all'; SELECT FROM pg_stat_statements_reset()",
+            f"SELECT count(actor) FROM goakt.poll({CALLER}, '', ARRAY['k'], 100, 3600000, (0, 0, 0, 10))",
+            f"SELECT count(new_token) FROM goakt.fence({CALLER}, ARRAY{ids})",
+            f"SELECT count(*) FROM goakt.read_actors({CALLER}, ARRAY{ids}, 9, 9, 9, 9, 99999) WHERE part = 'lone'",
+            f"SELECT count(*) FROM goakt.save({CALLER}, {saves}, '{{}}') WHERE verdict IS NULL",
+            "SELECT sum(calls) FROM pg_stat_statements WHERE NOT toplevel").split()
+        assert counts == [str(count)] * 4
+        assert store.sql("SELECT id FROM goakt.messages UNION ALL SELECT id FROM goakt.wake_ups") == ""
+        return int(statements)
+
+    store.sql("CREATE EXTENSION pg_stat_statements")
+    assert 0 < statements_for(3) == statements_for(40)
+
+
+def test_a_batch_removes_a_handled_reminder_that_a_poll_moves_at_the_same_time(store):
+    store.sql("INSERT INTO goakt.messages (id, number, kind, name, due) SELECT 'k/' || n, n, 'reminder', 'r', now() "
+              "FROM generate_series(1, 3) n")
+    requeue = ("DO $$ BEGIN UPDATE goakt.messages SET due = now() WHERE id = 'k/2'; "
+               "WHILE NOT EXISTS (SELECT FROM pg_locks WHERE NOT granted) LOOP PERFORM pg_sleep(0.01); END LOOP; END $$")
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        requeued = pool.submit(store.sql, requeue)
+        becomes(lambda: store.sql("SELECT count(*) FROM goakt.messages WHERE xmax <> '0'"), "1")
+        store.sql("SET search_path = goakt; SET enable_seqscan = off",
+                  "SELECT remove_messages(ARRAY(SELECT (id, number)::message_key FROM messages))")
+        requeued.result()
+    assert store.sql("SELECT count(*) FROM goakt.messages") == "0"
