@@ -104,16 +104,20 @@ def test_a_plan_that_no_longer_holds_is_not_run_and_all_of_its_losses_have_names
 
 def test_the_plan_of_a_rebalance_has_the_loss_of_a_pinned_grain(page, port, nodes):
     ash, _ = nodes
-    ash.ctl("placement", "pin", "grains.counter/a", "ash")
-    change(ash, "/v1/grains/grains.counter/a/activate", {})
-    ash.ctl("placement", "pin", "grains.counter/a", "birch")
+    # The first is kept active, so its loss needs consent. The second could be deactivated at any time.
+    for grain in ("grains.counter/a", "grains.spread/a"):
+        ash.ctl("placement", "pin", grain, "ash")
+        change(ash, f"/v1/grains/{grain}/activate", {})
+        ash.ctl("placement", "pin", grain, "birch")
     sign_in(page, port)
     visit(page, "placement")
     page.click("Rebalance", "//main")
     page.click("Also actors that have started or moved in the last minute")
-    plan_shows(page, "Would lose the state of 1 grain")
+    page.shows("needs consent", DIALOG)
+    page.click(ACCEPT)
+    plan_shows(page, "Would lose the state of 2 grains")
     page.shows("birch", DIALOG + row_of("grains.counter/a"))
-    confirm(page, "Rebalance", "Lost the state of 1 grain.*grains.counter")
+    confirm(page, "Rebalance", "Lost the state of 2 grains.*grains.counter.*grains.spread")
 
 
 def test_an_edit_of_a_policy_keeps_its_exclusions_and_those_that_another_operator_adds(page, port, nodes):
@@ -144,8 +148,8 @@ def test_an_edit_of_a_policy_keeps_its_exclusions_and_those_that_another_operato
 
 def test_the_link_of_a_descendant_follows_its_tree(page, port, nodes):
     def link_of(text):
-        page.shows(text, "//main")
-        return page.driver.find_element("xpath", f"//main//a[. = '{text}']").get_attribute("href")
+        find = "return [...document.querySelectorAll('main a')].find((link) => link.innerText === arguments[0])?.href"
+        return page.eventually(f"a link to {text}", lambda: page.driver.execute_script(find, text))
 
     ash, birch = nodes
     create_actor(birch, {"name": "shop", "kind": "demo.counter"})
@@ -155,7 +159,8 @@ def test_the_link_of_a_descendant_follows_its_tree(page, port, nodes):
     visit(page, "actors")
     links = [link_of("shop/orders/payment")]
     visit(page, "events")
-    links.append(link_of("orders/payment"))
+    page.shows("Events", "//h1")
+    links.append(link_of("shop/orders/payment"))
     visit(page, "tree")
     for parent in ("shop", "orders"):
         page.eventually(f"the children of {parent}", lambda parent=parent: page.has(f"//button[@aria-label='Children of {parent}']"))

@@ -12,7 +12,7 @@ MARKUP = "<b>late</b>"
 
 
 def test_declared_actors_that_do_not_run_have_their_reasons(folder, page, port, flags):
-    with Cluster(folder, 1, *flags).start(0, "--node.name=ash", f"--admin.listen=127.0.0.1:{port}").ready() as node:
+    with Cluster(folder, 1, *flags, "--remoting.trust-loopback=true").start(0, "--node.name=ash", f"--admin.listen=127.0.0.1:{port}").ready() as node:
         page.driver.get(f"http://127.0.0.1:{port}/ui/")
         navigate(page, "Actors")
         page.click("Declared")
@@ -30,7 +30,7 @@ def test_declared_actors_that_do_not_run_have_their_reasons(folder, page, port, 
         page.shows("Running: 2 of 4 declared actors")
         page.shows("till-1 stopped", row_of("till"))
         page.shows("probe unplaced", row_of("probe"))
-        page.shows("role edge", row_of("probe"))
+        page.shows("lacks the role", row_of("probe"))
         photograph(page, "declared")
         page.choose("Only with differences")
         page.eventually("only the differences", lambda: page.has(row_of("till")) and not page.has(row_of("shop")))
@@ -50,8 +50,8 @@ def test_an_operator_suspends_an_actor_and_reads_and_purges_its_mailbox(folder, 
         confirm(page, "Suspend", "Done")
         send("StringValue", MARKUP)
         for number in range(21):
-            send("Int64Value", number)
-        page.shows("21", mailbox + row_of("Int64Value"))
+            send("Struct", {"number": number})
+        page.eventually("all messages", lambda: not page.try_click("Update now") and "21" in page.text(mailbox + row_of("Struct")))
         page.driver.find_element("xpath", f"{mailbox}//summary").click()
         page.shows(MARKUP, mailbox)
         assert not page.has("//main//b")
@@ -59,9 +59,9 @@ def test_an_operator_suspends_an_actor_and_reads_and_purges_its_mailbox(folder, 
         page.click("Next", mailbox)
         page.shows("22", f"{mailbox}//tr[2]/td[@data-title='Position']")
 
-        page.click("Purge this type", row_of("Int64Value"))
+        page.click("Purge this type", row_of("Struct"))
         plan_shows(page, "21 dead letters for replay")
-        page.shows("goaktctl mailbox purge echo --type google.protobuf.Int64Value", DIALOG)
+        page.shows("goaktctl mailbox purge echo --type google.protobuf.Struct", DIALOG)
         photograph(page, "purge")
         confirm(page, "Purge", r"Done\.\s+21 dead letters")
         page.shows("StringValue", f"{mailbox}//td[@data-title='Message']")
@@ -140,7 +140,8 @@ def test_a_roll_shows_its_steps_and_the_failures_of_each_version(folder, page, p
 
 
 def test_a_starting_node_says_what_it_waits_for(folder, page, port, closed_flags):
-    cluster = Cluster(folder, 2, *closed_flags, "--cluster.minimum-peers-quorum=2", "--cluster.bootstrap-timeout=5m")
+    cluster = Cluster(folder, 2, *closed_flags, "--remoting.trust-loopback=true", "--cluster.minimum-peers-quorum=2",
+                      "--cluster.bootstrap-timeout=5m")
     with cluster.start(0, "--node.name=ash", f"--admin.listen=127.0.0.1:{port}") as first:
         first.said("waiting for other members")
         page.driver.get(f"http://127.0.0.1:{port}/ui/")

@@ -13,7 +13,8 @@ CELLS = "return [...document.querySelectorAll(`main td[data-title='${arguments[0
 
 @pytest.fixture
 def node(folder, page, port, flags):
-    with Cluster(folder, 1, *flags, plugin_flag(), "--node.name=ash").start(0, f"--admin.listen=127.0.0.1:{port}").ready() as started:
+    cluster = Cluster(folder, 1, *flags, plugin_flag(), "--remoting.trust-loopback=true")
+    with cluster.start(0, "--node.name=ash", f"--admin.listen=127.0.0.1:{port}").ready() as started:
         sign_in(page, port)
         yield started
 
@@ -30,9 +31,10 @@ def cells_of_all_pages(page, title):
 
 def test_lists_can_be_read_to_their_end(page, node):
     create_actor(node, {"name": "pinger", "kind": "demo.pinger"})
+    create_actor(node, {"name": "counter", "kind": "demo.counter"})
     references = [f"job-{number}" for number in range(230)]
     for reference in references:
-        schedule_on_node(node, "pinger", ref=reference, inMs=86_400_000)
+        schedule_on_node(node, "counter", ref=reference, inMs=86_400_000)
         assert post(node, "/v1/actors/pinger/messages", {"type": "google.protobuf.Duration", "message": "-1s"})[0] == 202
     eventually("all are dead letters", lambda: request(node, "GET", "/v1/deadletters/stats")[1]["total"] == 230)
 

@@ -9,9 +9,6 @@ export type Target = { grain: string; actor?: never } | { actor: string; grain?:
 /** GoAkt (Go) members report only the parent. */
 export const pathOf = ({ path, parent, name }: Actor) => path ?? (parent ? `${parent}/${name}` : name);
 
-/** Two actors can have the same address, because it has only the name of the parent. */
-export const identityOf = (actor: Actor) => `${actor.node} ${pathOf(actor)}`;
-
 /** The inverse of the escaping that lib/goakt/base/grain_id.h describes. */
 function grainName(escaped: string): string {
   if (!escaped.startsWith(ESCAPE_MARK)) return escaped;

@@ -139,6 +139,7 @@ export interface Actor {
   address: string;
   actorKind?: string;
   node: string;
+  impl?: string;
   parent?: string;
   /** Of a child. */
   path?: string;

@@ -2,6 +2,10 @@ import type { Values } from "./metrics";
 import { MAX_POINTS, MIN_INTERVAL_MS, type Point, type Recorder } from "./trend";
 import type { List, Member } from "./types";
 
+// A roll can reject a version within seconds, so the first reading of a new process must count.
+const MAX_NEW_SECONDS = 60;
+const AT_START = { uptimeSeconds: 0, outcomes: { handled: 0, failures: 0 } };
+
 /** The name under which the outcomes of kinds list the version of a member. */
 export const versionOf = ({ appVersion, appBuild }: Member) => appVersion ?? appBuild ?? "";
 
@@ -12,8 +16,12 @@ export const seriesOf = (counter: "handled" | "failures", version: string) => `$
 function ratesByVersion(members: Member[], earlier: Member[]): Values {
   const rates: Values = new Map();
   for (const now of members) {
-    const before = earlier.find(({ id, birthdate }) => id === now.id && birthdate === now.birthdate);
-    const seconds = (now.uptimeSeconds ?? 0) - (before?.uptimeSeconds ?? 0);
+    const { uptimeSeconds = 0 } = now;
+    const before =
+      earlier.find(
+        ({ id, birthdate, outcomes }) => id === now.id && birthdate === now.birthdate && outcomes,
+      ) ?? (uptimeSeconds < MAX_NEW_SECONDS ? AT_START : undefined);
+    const seconds = uptimeSeconds - (before?.uptimeSeconds ?? 0);
     if (!now.outcomes || !before?.outcomes || seconds <= 0) continue;
     for (const counter of ["handled", "failures"] as const) {
       const key = seriesOf(counter, versionOf(now));

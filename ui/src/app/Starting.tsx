@@ -1,5 +1,8 @@
+import { useMemo } from "preact/hooks";
+import type { Get } from "../api/client";
 import { absentIf, type Problem } from "../api/problem";
 import type { DiscoveryProvider, List, LogLine, Version } from "../api/types";
+import type { Query } from "../api/url";
 import { Badge } from "../components/Badge";
 import { Card } from "../components/Card";
 import { Notice } from "../components/Notice";
@@ -25,22 +28,35 @@ const PROVIDER_COLUMNS: Column<DiscoveryProvider>[] = [
   {
     title: "Result",
     kind: "prose",
-    cell: ({ addresses, lastError }) => lastError ?? (addresses.join(", ") || "No address."),
+    cell: ({ addresses, lastError }) => lastError ?? ([...new Set(addresses)].join(", ") || "No address."),
   },
   { title: "Remedy", kind: "prose", cell: remedyOf },
 ];
 
+/** Returns a function that reads what the caller may. It does not repeat a refused request, because each is audited. */
+function diagnosis() {
+  const refused = new Set<string>();
+  return async (get: Get) => {
+    async function read<T>(path: string, query?: Query): Promise<T | undefined> {
+      const document = refused.has(path) ? undefined : await get<T>(path, query).catch(absentIf(401, 403));
+      if (!document) refused.add(path);
+      return document;
+    }
+    const [version, discovery, log] = await Promise.all([
+      read<Version>("/v1/version"),
+      read<List<DiscoveryProvider>>("/v1/discovery").catch(absentIf(501)),
+      read<List<LogLine>>("/v1/logs", { level: "warn", limit: WARNINGS }),
+    ]);
+    return { version, providers: discovery?.items, lines: log?.items };
+  };
+}
+
 /** The page of a node that has not completed its start. Such a node serves only a few resources about itself. */
 export function Starting({ problem }: { problem: Problem }) {
-  const node = usePoll(
-    async (get) => ({ version: await get<Version>("/v1/version").catch(absentIf(401, 403)) }),
-    [],
-  ).data;
-  const providers = usePoll((get) => get<List<DiscoveryProvider>>("/v1/discovery"), []).data?.items ?? [];
-  const log = usePoll((get) => get<List<LogLine>>("/v1/logs", { level: "warn", limit: WARNINGS }), []);
-  const warnings = log.data?.items.map((line, id) => ({ id, line })).reverse() ?? [];
-  const needsRole = log.problem?.status === 401 || log.problem?.status === 403;
-  const version = node?.version;
+  const { data } = usePoll(useMemo(diagnosis, []), []);
+  const { version, providers = [], lines } = data ?? {};
+  const warnings = lines?.map((line, id) => ({ id, line })).reverse() ?? [];
+  const needsRole = data && !lines;
   return (
     <main class="entrance starting">
       <Page

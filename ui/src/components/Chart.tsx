@@ -82,6 +82,7 @@ export function Chart({ title, points: all, format, lines, note, isBad, sharedTo
         <path class="area" d={main?.area} />
         {second && <path class="second" d={second.line} />}
         <path d={main?.line} />
+        <path class="dots" d={main?.dots} />
         {isPointed && <path class="cursor" d={`M${x(shown.time)},0V${HEIGHT}`} />}
       </svg>
       <small>

@@ -1,5 +1,4 @@
-import { pathOf, targetOf, targetOfName, type Target } from "../api/address";
-import type { Actor } from "../api/types";
+import { targetOf, targetOfName, type Target } from "../api/address";
 import { href } from "../state/route";
 
 export function TargetLink({ target, text }: { target: Target; text?: string }) {
@@ -14,12 +13,6 @@ export function TargetLink({ target, text }: { target: Target; text?: string }) 
 
 /** A link to the actor with a path, or to grain/KIND/NAME. */
 export const NameLink = ({ name }: { name: string }) => <TargetLink target={targetOfName(name)} />;
-
-/** A link to an item of a list of actors, which can be a grain. */
-export function ActorLink({ actor }: { actor: Actor }) {
-  const addressed = targetOf(actor.address);
-  return <TargetLink target={addressed?.grain ? addressed : { actor: pathOf(actor) }} />;
-}
 
 /** A link to the actor or grain with an address, or to grain/KIND/NAME. Other texts are shown as they are. */
 export function AddressLink({ address = "" }: { address?: string }) {

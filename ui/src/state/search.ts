@@ -1,5 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import type { Get } from "../api/client";
+import type { Silence } from "../api/gather";
 import { readPage, ROWS_PER_PAGE, searchMembers, type Cursor, type SearchPage } from "../api/search";
 import type { List } from "../api/types";
 import type { Query } from "../api/url";
@@ -29,8 +30,10 @@ export function useSlices<T>(all: T[], size: number): Paging & { rows: T[] } {
   };
 }
 
+const hasSilence = (page: object) => "silent" in page && (page.silent as Silence[]).length > 0;
+
 /** Polls one page of a list. Begins again with the first if `key` changes. */
-function usePages<Token, Page extends { next?: Token }>(
+function usePages<Token, Page extends { items: unknown[]; next?: Token }>(
   key: string,
   load: (get: Get, token?: Token) => Promise<Page>,
   options: PollOptions,
@@ -44,6 +47,13 @@ function usePages<Token, Page extends { next?: Token }>(
   useEffect(() => {
     if (page.problem?.code === "page-expired") go([]);
   }, [page.problem]);
+
+  // A list that has become shorter must not look empty.
+  const isBeyondEnd =
+    tokens.length > 0 && page.data?.items.length === 0 && !page.data.next && !hasSilence(page.data);
+  useEffect(() => {
+    if (isBeyondEnd) go(tokens.slice(0, -1));
+  }, [isBeyondEnd, tokens.length]);
 
   const following = page.data?.next;
   return {

@@ -57,7 +57,7 @@ const capitalized = (text: string) => text.charAt(0).toUpperCase() + text.slice(
 
 /** The details of the API are fragments. A first word that may be a name keeps its case. */
 export function sentence(fragment: string): string {
-  const text = /^(the|an?|this|no|credentials) /.test(fragment) ? capitalized(fragment) : fragment;
+  const text = /^(the|an?|this|no|only|credentials) /.test(fragment) ? capitalized(fragment) : fragment;
   return /[.!?]$/.test(text) ? text : `${text}.`;
 }
 

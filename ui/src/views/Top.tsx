@@ -1,4 +1,3 @@
-import { identityOf } from "../api/address";
 import { gatherList } from "../api/gather";
 import type { TopRow } from "../api/types";
 import { Card } from "../components/Card";
@@ -8,7 +7,7 @@ import { MemberLink } from "../components/MemberLink";
 import { Page } from "../components/Page";
 import { Sparkline } from "../components/Sparkline";
 import { Table, type Column } from "../components/Table";
-import { ActorLink } from "../components/TargetLink";
+import { AddressLink } from "../components/TargetLink";
 import { useHistory } from "../state/history";
 import { usePoll } from "../state/poll";
 import type { Parameters } from "../state/route";
@@ -36,9 +35,9 @@ export function Top(parameters: Parameters) {
     [by],
     { isScan: true },
   );
-  const history = useHistory(top.data?.items, top.followsGap, identityOf, value);
+  const history = useHistory(top.data?.items, top.followsGap, (row) => row.address, value);
   const columns: Column<TopRow>[] = [
-    { title: "Name", kind: "prose", cell: (row) => <ActorLink actor={row} /> },
+    { title: "Name", kind: "prose", cell: (row) => <AddressLink address={row.address} /> },
     { title: "Member", cell: (row) => <MemberLink name={row.node} /> },
     { title: "Trend", cell: (row) => <Sparkline values={history(row)} /> },
     { title: "Per second", kind: "number", cell: (row) => count(row.ratePerSecond) },
@@ -59,7 +58,7 @@ export function Top(parameters: Parameters) {
           {({ items }) => (
             <Table
               rows={items.slice(0, ROWS)}
-              rowKey={identityOf}
+              rowKey={(row) => row.address}
               columns={columns}
               empty="No actors are running."
             />

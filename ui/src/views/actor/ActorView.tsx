@@ -1,4 +1,3 @@
-import { useEffect } from "preact/hooks";
 import { ActionButton } from "../../actions/ActionButton";
 import { hold } from "../../actions/change";
 import { Confirm } from "../../actions/Confirm";
@@ -20,7 +19,7 @@ import { MemberLink } from "../../components/MemberLink";
 import { Page } from "../../components/Page";
 import { NameLink } from "../../components/TargetLink";
 import { usePoll } from "../../state/poll";
-import { href, setParameters, type Parameters } from "../../state/route";
+import { href, type Parameters } from "../../state/route";
 import { count, duration } from "../../text/format";
 import { Activity } from "./Activity";
 import { MailboxCard } from "./Mailbox";
@@ -51,7 +50,7 @@ function ActorFacts({ actor }: { actor: Actor }) {
   );
 }
 
-/** The address in an event or a dead letter has only the parent of a child. Below the second level, that takes a search. */
+/** A path on a GoAkt (Go) member has only the direct parent. Below the second level, only a search finds its node. */
 async function findActor(get: Get, name: string): Promise<Actor> {
   const resource = path`/v1/actors/${name}`;
   try {
@@ -61,10 +60,8 @@ async function findActor(get: Get, name: string): Promise<Actor> {
     const [first, ...others] = (await gatherFrom<Actor>(get, "all", resource)).items.map(
       ({ document }) => document,
     );
-    if (!first) throw error;
-    if (others.length === 0) return first;
-    const detail = `Several actors match: ${[first, ...others].map(pathOf).join(", ")}`;
-    throw new Problem({ status: 409, code: "ambiguous-name", detail });
+    if (first?.impl !== "go" || others.length > 0) throw error;
+    return first;
   }
 }
 
@@ -80,9 +77,6 @@ function Hold({ actor }: { actor: Actor }) {
 export function ActorView({ name = "" }: Parameters) {
   const polled = usePoll((get) => findActor(get, name), [name]);
   const actor = polled.data;
-  useEffect(() => {
-    if (actor?.path && actor.path !== name) setParameters({ name: actor.path });
-  }, [actor?.path, name]);
   // GoAkt (Go) members do not report a mailbox, and cannot hold its messages.
   const depth = polled.problem ? undefined : actor?.metrics.mailbox;
   const actions = actor && (

@@ -1,4 +1,4 @@
-import { identityOf, pathOf } from "../../api/address";
+import { pathOf } from "../../api/address";
 import type { SearchPage } from "../../api/search";
 import type { Actor } from "../../api/types";
 import { Badge } from "../../components/Badge";
@@ -9,7 +9,7 @@ import { Loaded } from "../../components/Loaded";
 import { MemberLink } from "../../components/MemberLink";
 import { Pager } from "../../components/Pager";
 import { Table, type Column } from "../../components/Table";
-import { ActorLink } from "../../components/TargetLink";
+import { AddressLink } from "../../components/TargetLink";
 import { useKinds } from "../../state/kinds";
 import { setParameters, type Parameters } from "../../state/route";
 import { useSearch, type Pages } from "../../state/search";
@@ -21,7 +21,7 @@ import { ActorsPage, MemberFilter } from "./ActorsPage";
 const STATES = ["running", "paused", "suspended", "stopping"];
 
 const COLUMNS: Column<Actor>[] = [
-  { title: "Name", kind: "prose", cell: (actor) => <ActorLink actor={actor} /> },
+  { title: "Name", kind: "prose", cell: (actor) => <AddressLink address={actor.address} /> },
   { title: "Kind", cell: (actor) => <KindLink name={actor.actorKind} /> },
   { title: "State", cell: (actor) => <Badge text={actor.state} /> },
   { title: "Member", cell: (actor) => <MemberLink name={actor.node} /> },
@@ -37,7 +37,7 @@ export function ActorTable({ search, filters }: { search: Pages<SearchPage<Actor
         {({ items }) => (
           <Table
             rows={items.toSorted(byText(pathOf))}
-            rowKey={identityOf}
+            rowKey={(actor) => actor.address}
             columns={COLUMNS}
             empty="No actor is running."
             filters={filters}

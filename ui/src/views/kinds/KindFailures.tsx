@@ -1,4 +1,4 @@
-import { identityOf, kindKey, splitGrainId } from "../../api/address";
+import { kindKey, splitGrainId } from "../../api/address";
 import type { Get } from "../../api/client";
 import { gather } from "../../api/gather";
 import { absentIf } from "../../api/problem";
@@ -8,7 +8,7 @@ import { Card } from "../../components/Card";
 import { Loaded } from "../../components/Loaded";
 import { MemberLink } from "../../components/MemberLink";
 import { Table, type Column } from "../../components/Table";
-import { ActorLink } from "../../components/TargetLink";
+import { AddressLink } from "../../components/TargetLink";
 import { usePoll } from "../../state/poll";
 import { count } from "../../text/format";
 import { largestFirst } from "../../text/order";
@@ -21,7 +21,7 @@ const RANKED = 100;
 const WINDOW_MS = 250;
 
 const COLUMNS: Column<TopRow>[] = [
-  { title: "Name", kind: "prose", cell: (row) => <ActorLink actor={row} /> },
+  { title: "Name", kind: "prose", cell: (row) => <AddressLink address={row.address} /> },
   { title: "State", cell: (row) => <Badge text={row.state} /> },
   { title: "Member", cell: (row) => <MemberLink name={row.node} /> },
   { title: "Processed", kind: "number", cell: (row) => count(row.metrics.processed) },
@@ -60,7 +60,7 @@ export function KindFailures({ name, isDurable }: { name: string; isDurable: boo
               <Table
                 rows={failing}
                 pageSize={ROWS}
-                rowKey={identityOf}
+                rowKey={({ address }) => address}
                 columns={COLUMNS}
                 empty={isTruncated ? "None was found." : "No active actor or grain of this kind has failed."}
               />

@@ -66,6 +66,7 @@ function Steps({ roll: { state, node = "the member", rejection, failure, result 
       </p>
     );
   const nodes = result.nodes ?? [];
+  const reasons = [...new Set([rejection, failure?.detail])].flatMap((reason) => reason || []);
   const done = nodes.filter(({ roll }) => roll === "restarted").length;
   return (
     <>
@@ -84,14 +85,15 @@ function Steps({ roll: { state, node = "the member", rejection, failure, result 
           </small>
         </div>
       </div>
-      {rejection && (
-        <Notice tone="bad" title="The new version was rejected.">
-          {sentence(rejection)}
-        </Notice>
-      )}
-      {failure?.detail && (
-        <Notice tone="warning" title={sentence(failure.detail)}>
-          {failure.hint && advice(failure.hint)}
+      {reasons.length > 0 && (
+        <Notice
+          tone="bad"
+          title={rejection ? "The new version was rejected." : "The roll has met a problem."}
+        >
+          {reasons.map((reason) => (
+            <div key={reason}>{sentence(reason)}</div>
+          ))}
+          {failure?.hint && <div class="origin">{advice(failure.hint)}</div>}
         </Notice>
       )}
       <RolledMembers result={result} more={liveColumns(members)} />

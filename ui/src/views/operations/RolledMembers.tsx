@@ -25,8 +25,8 @@ export function RolledMembers({ result, more = [] }: { result: RollResult; more?
   return (
     <>
       <Table rows={nodes} rowKey={({ name }) => name} columns={[...COLUMNS, ...more]} empty="No members." />
-      {tested.length > 0 && <p class="footnote">The new version has been tested with {tested.join(", ")}.</p>}
-      {untested.length > 0 && <p class="footnote">It has passed no test with {untested.join(", ")}.</p>}
+      {tested.length > 0 && <p class="footnote">Tested with the new version: {tested.join(", ")}.</p>}
+      {untested.length > 0 && <p class="footnote">Not proven with the new version: {untested.join(", ")}.</p>}
     </>
   );
 }
