@@ -89,11 +89,13 @@ export function PolicyDialog({ scope }: { scope?: string }) {
       }
     />
   );
+  // An edit of a form that is still empty would not mean what the user intends.
+  if (!rules.data) return <Confirm verb="Set" subject={`the policy ${kind}`} notice={notice} />;
   return (
     <Confirm
       verb="Set"
       subject={`the policy ${kind}`}
-      change={rules.data && edits.length > 0 ? changePolicy(kind, own, policy) : undefined}
+      change={edits.length > 0 ? changePolicy(kind, own, policy) : undefined}
       notice={notice}
     >
       {!scope && <KindField all="All kinds without a policy" value={chosen} onChange={setChosen} />}
