@@ -45,10 +45,13 @@ void loss_of_zone(Deployment& cluster) {
 void repeated_cuts(Deployment& cluster) {
   actors::spawn_assortment(cluster.nodes());
   for (int round = 0; round < 2; ++round) {
-    const Nodes zone = cluster.zone_of(*pick(cluster.nodes()));
+    os::sleep(1s);
+    os::sleep_up_to(2s);
+    const Node* const host = actors::node_of("actor", cluster.nodes());
+    if (host == nullptr) violation("the actor does not run");
+    const Nodes zone = cluster.zone_of(*host);
     Nodes survivors = cluster.nodes();
     for (Node* const node : zone) std::erase(survivors, node);
-    os::sleep_up_to(3s);
     separate(zone, survivors);
     within(8s, "the other zones run all actors", [&] { return actors::missing(survivors); });
     os::Network::instance().heal();
