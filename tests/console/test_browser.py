@@ -38,7 +38,7 @@ def replay_a_dead_letter(page, node):
     def dead_letters():
         return json.loads(get(node, "/v1/deadletters/stats")[1])["total"]
 
-    change(node, "/v1/actors", {"name": "pinger", "kind": "demo.pinger", "ifAbsent": True})
+    change(node, "/v1/actors", {"name": "pinger", "kind": "demo.pinger", "placement": "local", "ifAbsent": True})
     change(node, "/v1/actors/pinger/messages", {"type": "google.protobuf.Duration", "message": "-1s"})
     navigate(page, "Events", "Dead letters")
     page.click("Replay", "//tr[contains(., 'google.protobuf.Duration')]")
