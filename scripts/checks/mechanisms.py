@@ -44,7 +44,7 @@ RULES = [
           "durable/storage/sqlite/internal/database.cc", "server/admin/client/admin_client.cc",
           # A rate or a period of measurement that the user has asked for.
           "server/admin/routes/top.cc", "server/admin/resources/rates.cc",
-          "cmd/goaktctl/commands/message.cc", "cmd/goaktctl/commands/metric.cc")),
+          "cmd/goaktctl/commands/send_copies.cc", "cmd/goaktctl/commands/metric.cc")),
 
     # HTTP clients
     Rule(r"<httplib\.h>", "use http::Client; only goaktctl uses cpp-httplib", ("server/admin/client/http_connection.cc",)),

@@ -112,9 +112,9 @@ def test_without_configuration_the_state_is_back_after_a_kill(folder):
     assert (folder / "data/state.db").exists()
 
 
-@pytest.mark.parametrize("flags", [(), ("--state.engine=sqlite",), ("--state.sqlite.path={}/data/state.db",)])
+@pytest.mark.parametrize("flags", [(), ("--state.engine=sqlite",), ("--state.sqlite.path={}/data/state.db",), ("--data.dir={}/data",)])
 def test_a_node_without_durable_kinds_opens_a_database_only_on_request(folder, flags):
-    with running(Node(folder, f"--data.dir={folder}/data", *(flag.format(folder) for flag in flags))) as node:
+    with running(Node(folder, *(flag.format(folder) for flag in flags))) as node:
         assert (folder / "data/state.db").exists() == bool(flags)
         assert ("goakt_state_up 1" in node.ctl("api", "GET", "/metrics")) == bool(flags)
 

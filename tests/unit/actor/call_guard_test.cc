@@ -1,5 +1,5 @@
 #include "goakt/actor/inspection/inspect.h"
-#include "goakt/actor/internal/wait_estimate.h"
+#include "goakt/actor/internal/dispatch/wait_estimate.h"
 #include "tests/unit/actor/scripted.h"
 
 #include <deque>

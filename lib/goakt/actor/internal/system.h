@@ -1,7 +1,6 @@
 #pragma once
 
 #include "goakt/actor/backlog_guard.h"
-#include "goakt/actor/call_guard.h"
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/cell/cell_store.h"
@@ -9,6 +8,7 @@
 #include "goakt/actor/internal/cell/name_table.h"
 #include "goakt/actor/internal/cell/spin.h"
 #include "goakt/actor/internal/dead_letters.h"
+#include "goakt/actor/internal/dispatch/call_guard.h"
 #include "goakt/actor/internal/dispatch/dispatcher.h"
 #include "goakt/actor/internal/dispatch/timers.h"
 #include "goakt/actor/internal/dispatch/watchdog.h"

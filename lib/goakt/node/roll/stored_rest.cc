@@ -88,8 +88,8 @@ class TypeSearch {
   }
 
   void note(const char* what, const storage::Value& value, const std::string& id) {
-    const auto add_line = [&](const char* news, const std::string& name) {
-      at_.lines.push_back(std::string(what) + news + name + ", for example of " + id);
+    const auto add_line = [&](const char* change, const std::string& name) {
+      at_.lines.push_back(std::string(what) + change + name + ", for example of " + id);
     };
     if (at_.types.erase(value.type) != 0) add_line(" of the new type ", value.type);
     for (const std::string& field : at_.added.fields_in(value))

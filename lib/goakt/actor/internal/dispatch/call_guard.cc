@@ -1,4 +1,4 @@
-#include "goakt/actor/call_guard.h"
+#include "goakt/actor/internal/dispatch/call_guard.h"
 
 #include "goakt/actor/grain.h"
 #include "goakt/actor/internal/dead_letters.h"

@@ -1,4 +1,4 @@
-#include "goakt/actor/internal/wait_estimate.h"
+#include "goakt/actor/internal/dispatch/wait_estimate.h"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/internal/wait_estimate.h"
+#include "goakt/actor/internal/dispatch/wait_estimate.h"
 #include "goakt/actor/message/envelope.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/ref.h"
