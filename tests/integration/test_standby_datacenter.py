@@ -1,13 +1,15 @@
-"""Two datacenters of one node each use one PostgreSQL. faults/test_datacenters.py adds a distance, a replica and the faults."""
+"""A datacenter passes calls on to another one. faults/test_datacenters.py adds a distance, a replica and the faults."""
 import contextlib
 import json
+import signal
+import time
 
 import pytest
 
 from support import ledger
-from support.admin import request
+from support.admin import create_actor, post, request
 from support.cluster import Cluster, members
-from support.datacenters import LONG_LEASES, EtcdPlane, Site, view
+from support.datacenters import LONG_LEASES, EtcdPlane, Site, view, wait_for
 from support.findings import check_says, check_says_healthy
 from support.ledger import KIND, Transfer
 from support.postgres import Postgres
@@ -98,3 +100,44 @@ def test_a_node_without_a_datacenter_does_not_find_the_members_of_one_in_the_dat
             with cluster.start(1, "--node.name=stranger"):
                 check_says(fra, {"store-contender": "stranger"})
                 assert len(members(fra)) == 1
+
+
+@pytest.mark.slow
+def test_tells_from_another_datacenter_arrive_once_and_in_order_while_their_gateway_stops(folder):
+    with EtcdPlane(folder) as plane, contextlib.ExitStack() as stack:
+        # With etcd, a stop does not take the time to hand over partitions.
+        home, gateway = Site(folder, stack, plane, "fra", 2, *LONG_LEASES, "--cluster.store=etcd", plugin="grain_plugin").start_all()
+        nyc = Site(folder, stack, plane, "nyc", 1, *LONG_LEASES, plugin="grain_plugin").start(0)
+        wait_for(nyc, fra=2, nyc=1)
+        for node in (home, nyc):
+            create_actor(node, {"name": "caller", "kind": "grains.caller", "placement": "local"})
+
+        def call(node, verb, grain, **message):
+            status, reply = post(node, f"/v1/actors/caller/{verb}", {"type": "grains.Call", "message": {"grain": grain, "add": {}, **message}})
+            assert status < 300, reply
+            return reply
+
+        def totals():
+            """A grain spoils its sum unless it gets 1, 2, 3 and so on."""
+            return [call(nyc, "ask", f"grains.counter@fra/{grain}")["message"].get("value", 0) for grain in grains]
+
+        def tell_all():
+            for grain in grains:
+                call(nyc, "messages", f"grains.counter@fra/{grain}", tells=20)
+            return sum(range(21))
+
+        # All grains run on one node. The other one is the gateway of about half of them.
+        grains = range(12)
+        for grain in grains:
+            call(home, "ask", f"grains.counter/{grain}")
+        total = tell_all()
+        becomes(totals, [total] * len(grains))
+        # A gateway stays as long as tells keep coming, so they pause for longer than it waits for more.
+        time.sleep(1)
+        gateway.send(signal.SIGTERM)
+        eventually("the gateway is leaving", lambda: any(line["state"] == "leaving" for line in gateway.lines("node state changed")))
+        while gateway.process.poll() is None:
+            total += tell_all()
+        gateway.ends(0)
+        total += tell_all()
+        becomes(totals, [total] * len(grains))

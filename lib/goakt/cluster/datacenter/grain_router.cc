@@ -29,6 +29,7 @@ constexpr Duration kTransitWait = std::chrono::minutes(2);
 // A member that lacks the kind still passes the message on, or reports that no member has it.
 int rank_of_gateway(const MemberStatus& member, const std::string& kind) {
   return 1 + (member.state == cluster::NodeState::active ? 2 : 0) +
+         (member.state != cluster::NodeState::leaving ? 2 : 0) +
          (member.has_grain_kind(kind) ? 1 : 0);
 }
 

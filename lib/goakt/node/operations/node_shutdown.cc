@@ -77,6 +77,10 @@ coro::Task<> NodeShutdown::prepare() {
   // Other members send to the former grains of this node until it has forwarded a message of
   // theirs.
   const bool has_drained_grains = had_grains && grains.count() == 0;
+  // Any member can be a gateway. Other datacenters choose another one when they next ask for its
+  // state.
+  const bool may_be_gateway =
+      deps_.settings().get(config::kDatacenterEnabled) && is_another_in_service();
   co_await state_.enter(cluster::NodeState::leaving, cause);
   // A tree that was accepted just before must have arrived when the snapshots are stored.
   const Duration grace = grace_before_storing(deps_.settings());
@@ -84,7 +88,7 @@ coro::Task<> NodeShutdown::prepare() {
 
   // Clients need time to finish their requests, and to fetch the result of the operation.
   const Duration linger = deps_.settings().get(config::kShutdownLinger);
-  if (was_requested || has_drained_grains || deps_.placement.is_forwarding())
+  if (was_requested || has_drained_grains || may_be_gateway || deps_.placement.is_forwarding())
     co_await coro::sleep_unless_stopped(skipped_.get_token(), linger);
 }
 
