@@ -155,7 +155,7 @@ TEST_CASE("the connection that tests a link is the one that carries requests") {
     return result;
   };
   CHECK_FALSE(is_open());
-  const auto connection = peer.listener.accept();
+  auto connection = peer.listener.accept();
   const std::string ping = encode_request({"goaktd.ping"});
   CHECK(connection.read(ping.size()) == ping);
   CHECK(is_open());
