@@ -10,6 +10,7 @@
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/config/topology.h"
 #include "goakt/node/operations/internal/waiting_tells.h"
 #include "goakt/node/operations/move_operation.h"
 
@@ -80,7 +81,7 @@ coro::Task<> NodeShutdown::prepare() {
   // Any member can be a gateway. Other datacenters choose another one when they next ask for its
   // state.
   const bool may_be_gateway =
-      deps_.settings().get(config::kDatacenterEnabled) && is_another_in_service();
+      config::topology_of(deps_.settings()).is_datacenter && is_another_in_service();
   co_await state_.enter(cluster::NodeState::leaving, cause);
   // A tree that was accepted just before must have arrived when the snapshots are stored.
   const Duration grace = grace_before_storing(deps_.settings());
