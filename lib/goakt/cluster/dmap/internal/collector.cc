@@ -144,12 +144,9 @@ Task<bool> Collector::collect(std::size_t partition) {
 }
 
 Task<bool> Collector::collect_from(MemberRecord member, std::size_t partition, CopyKind kind) {
-  // The names of the maps tell the same, and requests for them share a connection.
-  if (!co_await is_native(member)) {
-    const auto length = co_await core_.ask_length(member.name, partition, kind);
-    if (!length || length->kind != Reply::Kind::integer) co_return false;
-    if (length->integer == 0) co_return true;
-  }
+  const auto length = co_await core_.ask_length(member.name, partition, kind);
+  if (!length || length->kind != Reply::Kind::integer) co_return false;
+  if (length->integer == 0) co_return true;
   const auto names = co_await maps(member.name, partition, kind);
   if (!names) co_return false;
   const bool is_go = !co_await is_native(member);
