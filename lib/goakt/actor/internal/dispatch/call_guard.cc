@@ -37,6 +37,14 @@ bool has_own_order(const Cell& cell) {
   return x != nullptr && x->has_own_order;
 }
 
+Status refusal_by(std::string_view bottleneck) {
+  count_limit(Limit::call_wait);
+  return unexpected(Error(ErrorCode::mailbox_full)
+                        .with_hint("the receiver would be too late, because " +
+                                   std::string(bottleneck) +
+                                   " gets more calls than it can answer in time; retry later"));
+}
+
 }  // namespace
 
 Status CallGuard::check(RefView to, const Message& ask, Duration timeout, TimePoint now) {
@@ -53,12 +61,16 @@ Status CallGuard::check(RefView to, const Message& ask, Duration timeout, TimePo
   MutexLock lock(mutex_);
   forget_quiet_mailboxes(now);
   const Queue threads = observe_threads(receiver, now);
-  // Calls that wait for activations would otherwise be noticed only when it is too late for them.
-  const std::uint64_t coming = receiver ? 0 : system_.hooks.grains->waiting_messages();
-  if (threads.estimate.is_overloaded_for(timeout, now)
-          ? threads.estimate.may_outlast(threads.length + coming, timeout / kThreadWaitDivisor)
-          : threads.estimate.would_time_out(threads.length, timeout, now))
+  const bool is_overloaded = threads.estimate.is_overloaded_for(timeout, now);
+  const Duration allowed = timeout / kThreadWaitDivisor;
+  if (is_overloaded ? threads.estimate.may_outlast(threads.length, allowed)
+                    : threads.estimate.would_time_out(threads.length, timeout, now))
     return refuse(threads.estimate, "its node", timeout, now);
+  // Calls that wait for activations would otherwise be noticed only when it is too late for them.
+  // They do not prolong the overload, because they may wait for one kind that hangs.
+  const std::uint64_t coming = receiver ? 0 : system_.hooks.grains->waiting_messages();
+  if (is_overloaded && threads.estimate.may_outlast(threads.length + coming, allowed))
+    return refusal_by("its node");
   threads.estimate.note_admission(now);
   return receiver ? check_mailbox(receiver, threads, timeout, now) : Status();
 }
@@ -100,14 +112,10 @@ Status CallGuard::check_mailbox(const Pid& receiver, const Queue& threads, Durat
 
 Status CallGuard::refuse(WaitEstimate& queue, std::string_view bottleneck, Duration timeout,
                          TimePoint now) {
-  count_limit(Limit::call_wait);
   queue.note_refusal(timeout, now);
   checks_all_until_.store(now + WaitEstimate::kCalm, std::memory_order_relaxed);
   next_check_.store(TimePoint::min(), std::memory_order_relaxed);
-  return unexpected(Error(ErrorCode::mailbox_full)
-                        .with_hint("the receiver would be too late, because " +
-                                   std::string(bottleneck) +
-                                   " gets more calls than it can answer in time; retry later"));
+  return refusal_by(bottleneck);
 }
 
 void CallGuard::forget_quiet_mailboxes(TimePoint now) {
