@@ -47,8 +47,9 @@ class Kept final : public RemoteRoute {
   void command(const Address& actor, RemoteCommand command, Duration,
                std::function<void(Status)> done) override {
     if (command == RemoteCommand::probe && !is_down)
-      return done(ended.contains(actor.text()) ? Status(fail(ErrorCode::address_not_found))
-                                               : Status());
+      return done(ended.contains(actor.text()) || starting.erase(actor.text()) != 0
+                      ? Status(fail(denial))
+                      : Status());
     constexpr const char* kWords[] = {"stop ", "restart ", "reinstate ", "flush ", "probe "};
     lines.push_back(kWords[static_cast<std::size_t>(command)] + actor.text() +
                     (done ? " and tell" : ""));
@@ -56,7 +57,9 @@ class Kept final : public RemoteRoute {
   }
 
   std::vector<std::string> lines;
-  std::set<std::string> ended;  // by their addresses
+  std::set<std::string> ended;     // by their addresses
+  std::set<std::string> starting;  // denied once
+  ErrorCode denial = ErrorCode::address_not_found;
   bool is_down = false;
 };
 
@@ -303,6 +306,14 @@ TEST_CASE("handles of the application last as long as their actors, and further 
     CHECK(running_after_flood() == 32);
     CHECK_FALSE(kept[7].is_running());
   }
+  SUBCASE("until one has ended, also if only the refused key is used") {
+    f.route->ended.insert(std::string(kFar) + "kept0");
+    for (int i = 0; i < 100 && !keep(); ++i) {
+      f.seeded.run();
+      f.seeded.advance(HandleTable::kMinIdleTime);
+    }
+    CHECK_FALSE(kept[0].is_running());
+  }
   SUBCASE("until their node has been unreachable for long") {
     f.route->is_down = true;
     CHECK(running_after_flood() == 34);
@@ -310,6 +321,29 @@ TEST_CASE("handles of the application last as long as their actors, and further 
     CHECK(running_after_flood() < 34);
   }
   CHECK(keep());
+}
+
+TEST_CASE("handles of a passivated grain and of a starting actor last while they have a route") {
+  SystemOptions options{.port = 1};
+  options.memory.limit = 4 * HandleTable::kBytesPerHandle;
+  options.memory_usage_percent = [] { return 0; };
+  Fixture f(std::move(options));
+  HandleTable table(f.access, 4);
+  const std::string address = "goakt://far@10.0.0.1:9/GoAktGrain.cart/4711";
+  const auto make = [&] { return RemoteActor{*Address::parse(address), f.route}; };
+  const Pid grain = table.find_or_add(address, make).value_or(Pid());
+  const Pid actor = f.add(table, "starting");
+  REQUIRE(RemoteHandles::keep(grain));
+  REQUIRE(RemoteHandles::keep(actor));
+  f.route->ended.insert(address);
+  f.route->starting.insert(std::string(kFar) + "starting");
+  for (int round = 0; round < 2; ++round) f.flood(table);
+  CHECK(f.route->starting.empty());
+  CHECK(grain.is_running());
+  CHECK(actor.is_running());
+  f.route->denial = ErrorCode::remoting_disabled;
+  f.flood(table);
+  CHECK_FALSE(grain.is_running());
 }
 
 TEST_CASE("a handle changes its route unless it is pinned, and keeps its pins") {

@@ -1,6 +1,7 @@
 #include "goakt/actor/ports/handle_table.h"
 
 #include "goakt/actor/ports/remote_cell.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/base/limits.h"
 
 #include <algorithm>
@@ -26,14 +27,16 @@ constexpr Duration kHandleProbeInterval = std::chrono::minutes(1);
 struct HandleTable::Probe {
   enum class Answer : std::uint8_t { alive_or_open, ended, silence };
 
+  // One denial is not enough, because a node also denies an actor that is starting.
   // As for a death watch, an actor has ended if its node has been unreachable for long.
   bool shows_end() const {
-    return answer == Answer::ended ||
+    return (answer == Answer::ended && follows_denial) ||
            (answer == Answer::silence && sent - first_unanswered >= kDeathWatchLifetime);
   }
 
   TimePoint sent;
   TimePoint first_unanswered;
+  bool follows_denial = false;
   std::atomic<Answer> answer{Answer::alive_or_open};
 };
 
@@ -42,7 +45,22 @@ HandleTable::HandleTable(const RemoteAccess& runtime, std::size_t capacity, Use 
       shards_(std::clamp<std::size_t>(capacity / kMinHandlesOfShard, 1, kMaxHandleShards)),
       shard_capacity_(capacity / shards_.size()),
       use_(use),
-      kept_(std::make_shared<internal::KeptHandles>(capacity)) {}
+      kept_(std::make_shared<internal::KeptHandles>(capacity)) {
+  MutexLock lock(kept_->mutex);
+  kept_->on_refusal = [this] {
+    for (Shard& shard : shards_) {
+      MutexLock shard_lock(shard.mutex);
+      const TimePoint now = runtime_.clock().now();
+      evict(shard, now);
+      evict_kept(shard, now);
+    }
+  };
+}
+
+HandleTable::~HandleTable() {
+  MutexLock lock(kept_->mutex);
+  kept_->on_refusal = nullptr;
+}
 
 Result<Pid> HandleTable::find_or_add(const std::string& key,
                                      const std::function<Result<RemoteActor>()>& make) {
@@ -133,10 +151,15 @@ std::shared_ptr<HandleTable::Probe> HandleTable::send_probe(RemoteActor actor,
   auto probe = std::make_shared<Probe>();
   probe->sent = now;
   probe->first_unanswered = was_silent ? previous->first_unanswered : now;
-  const auto on_answer = [probe](const Status& found) {
+  probe->follows_denial = previous != nullptr && previous->answer == Answer::ended;
+  // A node denies a grain that is passivated or has moved, but still delivers its messages.
+  const bool is_grain = GrainId::from_path(actor.address.qualified_name()).has_value();
+  const auto on_answer = [probe, is_grain](const Status& found) {
     if (found) return;
     const Error& error = found.error();
-    if (error.is(ErrorCode::actor_not_found) || error.is(ErrorCode::address_not_found))
+    const bool is_missing =
+        error.is(ErrorCode::actor_not_found) || error.is(ErrorCode::address_not_found);
+    if ((is_missing && !is_grain) || error.is(ErrorCode::remoting_disabled))
       probe->answer = Answer::ended;
     else if (internal::is_silence(error))
       probe->answer = Answer::silence;

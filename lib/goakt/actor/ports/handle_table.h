@@ -51,6 +51,7 @@ class GOAKT_INTERNAL_API HandleTable {
   enum class Use : std::uint8_t { any, receivers };
 
   HandleTable(const RemoteAccess& runtime, std::size_t capacity, Use use = Use::any);
+  ~HandleTable();
 
   // Returns the handle for `key`. If there is none, calls `make`, which must not use the table.
   // Errors: invalid_argument if the table is far above its capacity, and those of `make` and of

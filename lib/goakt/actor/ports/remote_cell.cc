@@ -172,18 +172,20 @@ std::shared_ptr<const void> Remotes::pin(const Pid& actor) {
 
 Status Remotes::keep(const Pid& actor) {
   std::size_t limit = 0;
-  bool is_refused = false;
+  std::shared_ptr<KeptHandles> full;  // null unless the handle is refused
   visit_handle(actor, [&](RemoteHandle& handle) {
     // The use saves it from an eviction that has just found that it is not kept.
     handle.is_used = true;
     if (!handle.is_kept && handle.kept) {
       limit = affordable_handles(system_) + handle.kept->allowance;
-      is_refused = at_limit(Limit::kept_handles, handle.kept->count >= limit);
-      if (!is_refused) ++handle.kept->count;
+      if (at_limit(Limit::kept_handles, handle.kept->count >= limit))
+        full = handle.kept;
+      else
+        ++handle.kept->count;
     }
-    handle.is_kept = !is_refused;
+    handle.is_kept = !full;
   });
-  if (!is_refused) return {};
+  if (!full) return {};
   Error error = Error(ErrorCode::overloaded,
                       "no handle to " + actor.path() + " can be given out: the application has " +
                           std::to_string(limit) + " handles to remote actors, which is the limit")
@@ -193,6 +195,8 @@ Status Remotes::keep(const Pid& actor) {
   if (!has_refused_handle_.exchange(true))
     system_.options.logger.log(
         LogLevel::error, "new handles to remote actors are refused, also in ctx.sender()", error);
+  MutexLock lock(full->mutex);
+  if (full->on_refusal) full->on_refusal();
   return unexpected(std::move(error));
 }
 

@@ -6,9 +6,11 @@
 #include "goakt/actor/ports/ask_group.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/ports/remote_watches.h"
+#include "goakt/base/mutex.h"
 
 #include <atomic>
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -62,6 +64,9 @@ struct KeptHandles {
   // So many are allowed in addition to affordable_handles().
   const std::size_t allowance;
   std::atomic<std::size_t> count{0};
+  Mutex mutex;
+  // Advances the evictions of the table, which otherwise only new keys do. Empty after its end.
+  std::function<void()> on_refusal GOAKT_GUARDED_BY(mutex);
 };
 
 // Returns the number of handles that fill a quarter of the node's memory.
