@@ -79,6 +79,22 @@ def test_a_rejected_pod_takes_over_from_the_last_old_one(folder):
 
 
 @pytest.mark.slow
+def test_a_rejection_outlasts_the_restart_of_the_last_old_pod_but_not_its_cordon(folder):
+    with pods(folder, 2) as cluster:
+        old = await_ready(start(cluster, 0, 1))
+        with Traffic(cluster, each=3):
+            new = start(cluster, 1, 2, "throw")
+            await_rejection(old, new)
+        old.stop()
+        assert kinds_on(await_ready(new))
+        cluster.seeds = cluster.gossip[1:2]
+        old = await_ready(start(cluster, 0, 1))
+        eventually("the second rejection", lambda: not is_ready(new) and not kinds_on(new))
+        old.ctl("cordon", "self")
+        await_ready(new)
+
+
+@pytest.mark.slow
 def test_without_traffic_an_update_scaling_and_a_rollback_all_end_ready(folder):
     with pods(folder, 3) as cluster:
         old = await_ready(start(cluster, 0, 1))

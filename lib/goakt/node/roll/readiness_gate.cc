@@ -16,6 +16,7 @@ namespace goakt::roll {
 namespace {
 
 constexpr const char* kGateCheck = "new-version";
+constexpr const char* kWorkRemains = "; not all work was taken back: goaktctl op get ";
 
 constexpr std::chrono::milliseconds kPauseBeforeTrial{50};
 constexpr std::chrono::milliseconds kPauseUntilVerdict{250};
@@ -64,12 +65,17 @@ Duration ReadinessGate::step() {
   if (health_.has_started() && !node_.system().is_running()) return kPauseAfterVerdict;
   if (taking_back_ && taking_back_->has_finished()) end_taking_back();
   const Members old = predecessors(node_.view());
-  if (old.empty())
+  if (old.empty()) {
     end_trial();
-  else if (!trial_)
+  } else if (!trial_) {
     begin_trial(old);
-  else if (!is_rejected())
+  } else if (!is_rejected()) {
     watch(old);
+  } else if (is_open_) {
+    // An old pod is back. The snapshots of the earlier probation are out of date.
+    renew_probation();
+    reject(trial_->rejection.substr(0, trial_->rejection.find(kWorkRemains)), old);
+  }
   if ((is_open_ || is_rejected()) && !taking_back_) return kPauseAfterVerdict;
   return trial_ ? kPauseUntilVerdict : kPauseBeforeTrial;
 }
@@ -88,6 +94,8 @@ ReadinessGate::Members ReadinessGate::predecessors(const cluster::ClusterView& v
   const auto is_impaired = [](const cluster::Member& member) {
     return member.status.is_impaired(/*for_durable=*/true);
   };
+  // A rejected node that serves in their place goes on until one of them can take the work.
+  if (is_open_ && is_rejected() && std::ranges::all_of(found, is_impaired)) found.clear();
   const TimePoint now = SystemClock::instance().now();
   if (found.empty() || is_impaired(self) || !std::ranges::all_of(found, is_impaired))
     last_able_ = now;
@@ -139,6 +147,7 @@ void ReadinessGate::watch(const Members& old) {
 void ReadinessGate::reject(std::string reason, const Members& old) {
   log_.warn("this version of the application is rejected", {{"reason", reason}});
   trial_->rejection = std::move(reason);
+  is_open_ = false;
   show_rejection();
   set_probation(node_.system(), probation_, /*is_rejected=*/true);
   operations::Maintenance& maintenance = node_.registry()->maintenance;
@@ -161,10 +170,13 @@ void ReadinessGate::reject(std::string reason, const Members& old) {
 void ReadinessGate::end_taking_back() {
   const operations::OperationStatus drain = std::exchange(taking_back_, nullptr)->status();
   if (drain.state == operations::OperationState::succeeded) {
+    operations::Maintenance& maintenance = node_.registry()->maintenance;
+    // A drain that is running now is somebody else's, and undrain() would cancel it.
+    if (!maintenance.drainer().check_idle()) return;
     // It fails only if the node is leaving.
-    static_cast<void>(node_.registry()->maintenance.cordons().undrain({.by = kCaller}));
-  } else if (is_rejected()) {
-    trial_->rejection += "; not all work was taken back: goaktctl op get " + drain.id;
+    static_cast<void>(maintenance.cordons().undrain({.by = kCaller}));
+  } else if (is_rejected() && !is_open_) {
+    trial_->rejection += kWorkRemains + drain.id;
     show_rejection();
   }
 }
@@ -172,7 +184,9 @@ void ReadinessGate::end_taking_back() {
 void ReadinessGate::end_trial() {
   // Until the node is ready, it may not have found the older members.
   if (!trial_ && (is_open_ || !is_otherwise_ready())) return;
-  trial_.reset();
+  if (is_rejected() && is_open_) return;
+  // A rejection is kept while the node serves, because an old pod may only be restarting.
+  if (!is_rejected()) trial_.reset();
   if (probation_of(node_.system()) == probation_) {
     set_probation(node_.system(), 0, /*is_rejected=*/false);
     node_.stored().on_roll_changed();
