@@ -113,6 +113,19 @@ def test_a_batch_with_an_invalid_request_changes_nothing(folder, invalid):
         assert request(node, "GET", "/v1/actors/a")[0] == 200
 
 
+def test_the_refusal_of_a_batch_names_its_fault(folder):
+    stop = {"method": "DELETE", "path": "/v1/actors/a"}
+    with Node(folder) as node:
+        node.ready()
+        for batch, text in (
+                ({}, "needs the member requests"), ({"requests": []}, "at least one"), ({"requests": [stop] * 1001}, "at most"),
+                ({"requests": [stop], "other": 1}, "only the member"),
+                ({"requests": [{"method": "POST", "path": "v1/actors"}]}, "must begin with /"),
+                ({"requests": [{"method": "POST", "path": "/v1/topics/news/messages"}]}, "must not publish")):
+            status, problem = request(node, "POST", "/v1/batch", batch)
+            assert status == 400 and text in json.dumps(problem)
+
+
 def test_a_request_cannot_undo_the_dry_run_of_its_batch(folder):
     with Node(folder, "--demo.kinds=true") as node:
         spawn_many(node.ready(), "a")
@@ -130,6 +143,7 @@ def test_a_stop_that_hangs_leaves_only_its_own_actor_in_doubt(folder):
         done = node.try_ctl("stop", "a", "b", "slow", "c", "d", "-y", "--timeout=2s", "-o", "json")
         results = [one.get("state") or one["problem"]["code"] for one in json.loads(done.stdout)["items"]]
         assert (done.returncode, results) == (10, ["stopped", "stopped", "node-timeout", "stopped", "stopped"])
+        eventually("the audit of the stops before it", lambda: "DELETE /v1/actors/b 204" in audited_targets(node))
         (folder / "stopping").unlink()
         eventually("its audit entry", lambda: "DELETE /v1/actors/slow 204" in audited_targets(node))
 

@@ -12,6 +12,7 @@
 #include <chrono>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -28,7 +29,7 @@ constexpr Duration kBatchTime = std::chrono::milliseconds(250);
 constexpr std::size_t kMaxBatchResults = 2 << 20;
 
 bool is_request_target(std::string_view text) {
-  return text.starts_with('/') && text.size() <= kMaxBatchedPath &&
+  return text.size() <= kMaxBatchedPath &&
          std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
 }
 
@@ -39,9 +40,14 @@ OrProblem<Request> batched_request(const Json& item, std::size_t index, Request 
   if (item.text("method").empty()) fields.add_error("method", "is required");
   const std::string target = fields.required_text("path");
   const std::size_t query = std::min(target.find('?'), target.size());
-  if (!target.empty() && !is_request_target(target))
+  if (!target.empty() && !target.starts_with('/'))
+    fields.add_error("path", "must begin with /");
+  else if (!is_request_target(target))
     fields.add_error("path", "must be a percent-encoded path of at most 8 KiB");
   if (target.starts_with(kBatchPath)) fields.add_error("path", "must not be that of a batch");
+  if (target.starts_with("/v1/topics/") && target.substr(0, query).ends_with("/messages"))
+    fields.add_error("path",
+                     "must not publish to a topic, because a batch cannot contain messages");
   pattern.body = fields.raw("body").value_or("");
   auto errors = fields.finish();
   for (FieldError& error : errors) error.pointer.insert(0, "/requests/" + std::to_string(index));
@@ -77,10 +83,14 @@ OrProblem<std::vector<Request>> requests_of_batch(const Request& batch) {
   const auto body = Json::parse(batch.body);
   if (!body) return problem(body.error());
   const auto items = body->items("requests");
-  if (body->members().size() != 1 || items.empty() || items.size() > Batches::kMaxRequests)
+  if (items.empty())
     return problem(Problem::invalid_argument,
-                   "the body must have only the member requests, a list of 1 to " +
-                       counted(Batches::kMaxRequests, "request"));
+                   "the body needs the member requests, a list of at least one request");
+  if (items.size() > Batches::kMaxRequests)
+    return problem(Problem::invalid_argument,
+                   "a batch can have at most " + counted(Batches::kMaxRequests, "request"));
+  if (body->members().size() != 1)
+    return problem(Problem::invalid_argument, "the body must have only the member requests");
   const Request pattern = caller_of_batch(batch);
   std::vector<Request> requests;
   requests.reserve(items.size());
@@ -110,6 +120,12 @@ Json batch_result(const Response& response) {
 // The results of one batch. One thread adds them, and another one waits for them.
 class Batches::Run {
  public:
+  Run(const RequestAudit& audit, std::vector<Request> requests)
+      : audit_(audit), requests_(std::move(requests)) {}
+
+  // For the thread that handles them, which must not change one after add().
+  std::span<Request> requests() { return requests_; }
+
   // Returns false if no further request may begin, because the batch has got its response.
   bool begin_next() {
     MutexLock lock(mutex_);
@@ -117,11 +133,18 @@ class Batches::Run {
     return is_handling_;
   }
 
-  void add(const Response& response) {
+  void add(const Request& request, const Response& response) {
     Json result = batch_result(response);
     MutexLock lock(mutex_);
     results_.push_back(std::move(result));
+    unaudited_.push_back({&request, response.status});
     is_handling_ = false;
+  }
+
+  // Audits the requests that have ended since the last call.
+  void audit() {
+    MutexLock lock(mutex_);
+    write_audit();
   }
 
   void finish() { finished_.finish({}); }
@@ -131,6 +154,8 @@ class Batches::Run {
     finished_.wait_for(timeout);
     MutexLock lock(mutex_);
     has_responded_ = true;
+    // The log names what the client learns, even if a later request never ends.
+    write_audit();
     if (is_handling_)
       results_.push_back(batch_result(problem_response(
           ProblemDetails(Problem::node_timeout, "the request has not ended in time, and continues"),
@@ -139,8 +164,16 @@ class Batches::Run {
   }
 
  private:
+  void write_audit() GOAKT_REQUIRES(mutex_) {
+    audit_.record_batch(unaudited_);
+    unaudited_.clear();
+  }
+
+  const RequestAudit& audit_;
+  std::vector<Request> requests_;
   Completion<> finished_;
   Mutex mutex_;
+  std::vector<RequestAudit::Batched> unaudited_ GOAKT_GUARDED_BY(mutex_);
   std::vector<Json> results_ GOAKT_GUARDED_BY(mutex_);
   bool is_handling_ GOAKT_GUARDED_BY(mutex_) = false;
   bool has_responded_ GOAKT_GUARDED_BY(mutex_) = false;
@@ -182,22 +215,19 @@ OrProblem<Json> Batches::execute(const Request& batch, std::vector<Request> requ
   // before the batch ends, and the batch ends before its client gives up.
   const Duration for_peer = time_for_peer(batch, std::chrono::hours(1));
   const TimePoint last_begin = SystemClock::instance().now() + std::min(kBatchTime, for_peer / 16);
-  const auto run = std::make_shared<Run>();
-  permit->workers->submit([this, run, last_begin, all = std::move(requests),
-                           place = std::move(permit->place)]() mutable {
-    std::vector<RequestAudit::Batched> handled;
+  const auto run = std::make_shared<Run>(audit_, std::move(requests));
+  permit->workers->submit([this, run, last_begin, place = std::move(permit->place)]() mutable {
     std::size_t bytes = 0;
-    for (Request& request : all) {
+    for (Request& request : run->requests()) {
       if (!run->begin_next()) break;
       const Response response = handle_(request);
-      run->add(response);
-      handled.push_back({&request, response.status});
+      run->add(request, response);
       bytes += response.body.size();
       if (ends_batch(response) || bytes >= kMaxBatchResults ||
           SystemClock::instance().now() >= last_begin)
         break;
     }
-    audit_.record_batch(handled);
+    run->audit();
     place.reset();  // First, because the caller's next batch may need it.
     run->finish();
   });
