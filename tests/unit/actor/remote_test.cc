@@ -323,7 +323,7 @@ TEST_CASE("handles of the application last as long as their actors, and further 
   CHECK(keep());
 }
 
-TEST_CASE("handles of a passivated grain and of a starting actor last while they have a route") {
+TEST_CASE("the handle of a starting actor lasts in a flood, but not that of a deactivated grain") {
   SystemOptions options{.port = 1};
   options.memory.limit = 4 * HandleTable::kBytesPerHandle;
   options.memory_usage_percent = [] { return 0; };
@@ -339,11 +339,12 @@ TEST_CASE("handles of a passivated grain and of a starting actor last while they
   f.route->starting.insert(std::string(kFar) + "starting");
   for (int round = 0; round < 2; ++round) f.flood(table);
   CHECK(f.route->starting.empty());
-  CHECK(grain.is_running());
+  CHECK_FALSE(grain.is_running());
   CHECK(actor.is_running());
   f.route->denial = ErrorCode::remoting_disabled;
-  f.flood(table);
-  CHECK_FALSE(grain.is_running());
+  f.route->ended.insert(std::string(kFar) + "starting");
+  for (int round = 0; round < 2; ++round) f.flood(table);
+  CHECK_FALSE(actor.is_running());
 }
 
 TEST_CASE("a handle changes its route unless it is pinned, and keeps its pins") {

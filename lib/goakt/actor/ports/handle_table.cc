@@ -1,7 +1,6 @@
 #include "goakt/actor/ports/handle_table.h"
 
 #include "goakt/actor/ports/remote_cell.h"
-#include "goakt/base/grain_id.h"
 #include "goakt/base/limits.h"
 
 #include <algorithm>
@@ -152,14 +151,13 @@ std::shared_ptr<HandleTable::Probe> HandleTable::send_probe(RemoteActor actor,
   probe->sent = now;
   probe->first_unanswered = was_silent ? previous->first_unanswered : now;
   probe->follows_denial = previous != nullptr && previous->answer == Answer::ended;
-  // A node denies a grain that is passivated or has moved, but still delivers its messages.
-  const bool is_grain = GrainId::from_path(actor.address.qualified_name()).has_value();
-  const auto on_answer = [probe, is_grain](const Status& found) {
+  // A deactivated grain has ended too. Otherwise the names of the past would fill the table for
+  // good.
+  const auto on_answer = [probe](const Status& found) {
     if (found) return;
     const Error& error = found.error();
-    const bool is_missing =
-        error.is(ErrorCode::actor_not_found) || error.is(ErrorCode::address_not_found);
-    if ((is_missing && !is_grain) || error.is(ErrorCode::remoting_disabled))
+    if (error.is(ErrorCode::actor_not_found) || error.is(ErrorCode::address_not_found) ||
+        error.is(ErrorCode::remoting_disabled))
       probe->answer = Answer::ended;
     else if (internal::is_silence(error))
       probe->answer = Answer::silence;

@@ -61,7 +61,7 @@ inline Remotes& remotes_of(const System& system) {
 struct KeptHandles {
   explicit KeptHandles(std::size_t further) : allowance(further) {}
 
-  // So many are allowed in addition to affordable_handles().
+  // The number that is allowed in addition to affordable_handles().
   const std::size_t allowance;
   std::atomic<std::size_t> count{0};
   Mutex mutex;
