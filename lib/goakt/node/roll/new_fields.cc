@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <string_view>
 #include <utility>
 
 namespace goakt::roll {
@@ -45,7 +46,7 @@ std::vector<int> enumerators_in(const UnknownField& field) {
   if (field.type() == UnknownField::TYPE_VARINT) return {static_cast<int>(field.varint())};
   std::vector<int> numbers;
   if (field.type() != UnknownField::TYPE_LENGTH_DELIMITED) return numbers;
-  const std::string packed(field.length_delimited());
+  const std::string_view packed = field.length_delimited();
   google::protobuf::io::CodedInputStream input(reinterpret_cast<const std::uint8_t*>(packed.data()),
                                                static_cast<int>(packed.size()));
   for (std::uint64_t number = 0; input.ReadVarint64(&number);)
