@@ -118,7 +118,7 @@ def test_the_refusal_of_a_batch_names_its_fault(folder):
     with Node(folder) as node:
         node.ready()
         for batch, text in (
-                ({}, "needs the member requests"), ({"requests": []}, "at least one"), ({"requests": [stop] * 1001}, "at most"),
+                ({"dryRun": False}, "needs the member requests"), ({"requests": []}, "at least one"), ({"requests": [stop] * 1001}, "at most"),
                 ({"requests": [stop], "other": 1}, "only the member"),
                 ({"requests": [{"method": "POST", "path": "v1/actors"}]}, "must begin with /"),
                 ({"requests": [{"method": "POST", "path": "/v1/topics/news/messages"}]}, "must not publish")):
