@@ -244,6 +244,22 @@ TEST_CASE("options that the protocol lacks are neither lost nor ignored") {
   CHECK(facts->supervisor->max_delay() == patient->max_delay());
 }
 
+TEST_CASE("a supervisor keeps its rule for all errors beside its exceptions") {
+  Fixture f;
+  const auto supervisor = std::make_shared<Supervisor>();
+  supervisor->any_error(Directive::restart).directive("app.Fatal", Directive::stop);
+  const SpawnOptions options{.supervisor = supervisor};
+  REQUIRE(f.ask(RemoteSpawn{.name = "spawned", .kind = "test.echo", .options = options}));
+  REQUIRE(f.ask(wire::Relocate{"10.0.0.9:1", {record_of("moved", options)}}));
+
+  for (const char* name : {"spawned", "moved"}) {
+    const auto facts = inspect(*f.there.system->actor_of(name));
+    REQUIRE((facts && facts->supervisor));
+    CHECK(facts->supervisor->directives() == supervisor->directives());
+    CHECK(facts->supervisor->directive_for("app.Other") == Directive::restart);
+  }
+}
+
 TEST_CASE("a remote actor is restarted and stopped, and only a stop reports that it is missing") {
   Fixture f;
   REQUIRE(f.ask(RemoteSpawn{.name = "one", .kind = "test.echo"}));
