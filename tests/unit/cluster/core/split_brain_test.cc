@@ -187,6 +187,41 @@ TEST_CASE("the majority tells gossip of members that none of it has heard for si
   CHECK(members.declared_dead == std::set<std::size_t>{3, 4});
 }
 
+TEST_CASE("a member that gets a fence but no gossip of the failure tells gossip itself") {
+  Members members(5);
+  members.cut({0, 1, 2}, {3, 4});
+  members.report({0, 1}, {3, 4}, Presence::failed);
+  members.run_for(3s);
+  CHECK(members.declared_dead.empty());
+  CHECK(members.run_for(4s) == "aaapp");
+  CHECK(members.declared_dead == std::set<std::size_t>{3, 4});
+
+  // Gossip reports their return before they have learned of the fence.
+  members.declared_dead.clear();
+  members.report({2}, {3, 4}, Presence::failed);
+  members.run_for(10s);
+  members.report({0, 1, 2}, {3, 4}, Presence::present);
+  members.run_for(1s);
+  members.cuts.clear();
+  CHECK(members.run_for(15s) == "aaaaa");
+  CHECK(members.declared_dead.empty());
+}
+
+TEST_CASE("gossip is told of a fenced member only when that has been silent for five seconds") {
+  Members members(3);
+  members[0].close();
+  members.killed = {0};
+  // Only member 1 gets the proof of the end, so its fence is early.
+  members.cut({0}, {2});
+  members.run_for(2s);
+  REQUIRE(members.declared_dead == std::set<std::size_t>{0});
+  members.declared_dead.clear();
+  members.run_for(1s);
+  CHECK(members.declared_dead.empty());
+  CHECK(members.run_for(3s) == "laa");
+  CHECK(members.declared_dead == std::set<std::size_t>{0});
+}
+
 TEST_CASE("a late response of a process that has ended stops no actors") {
   Members members(2);
   members[0].close();

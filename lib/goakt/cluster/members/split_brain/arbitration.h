@@ -52,9 +52,6 @@ class GOAKT_INTERNAL_API Arbitration {
   // responds hears them. Gossip alone needs the longer, the more members it has lost.
   std::vector<MemberProcess> lost_members() const;
 
-  // Returns true if the same holds for one that an active member has fenced.
-  virtual bool is_lost_by_fence(const Voter&) const { return false; }
-
   // The store lease exchanges these with every node that has a database, whatever decides a split.
   void take(const LeaseFacts& facts);
   virtual ClusterReport report() const;

@@ -64,11 +64,6 @@ class DatabaseArbitration final : public Arbitration {
     return node_.has_lease && voter.contact <= node_.now - node_.timeout;
   }
 
-  // If most members are lost, gossip may have told only these of the arbiter's declaration.
-  bool is_lost_by_fence(const Voter& fenced) const override {
-    return fenced.is_present() && node_.is_silent(fenced.key);
-  }
-
   ClusterReport report() const override {
     using Role = ClusterReport::Role;
     ClusterReport result = Arbitration::report();

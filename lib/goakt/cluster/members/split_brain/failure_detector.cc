@@ -98,6 +98,18 @@ void FailureDetector::declare_dead(const MemberProcess& process) {
   strand_.output(std::bind_front(transport_.declare_dead, process));
 }
 
+// Gossip sends a death only a few times, also to the members that are lost, and a member that knows
+// a later incarnation ignores it. A member that has missed it would route the map's requests to the
+// lost one until its own suspicion ends, which is slow because no other member confirms it any
+// more. A fence, in contrast, is repeated until all members have it.
+void FailureDetector::report_missed_failures() {
+  for (Voter& fenced : node_.voters) {
+    if (!fenced.is_missed_by_gossip || !node_.is_silent(fenced.key)) continue;
+    fenced.is_missed_by_gossip = false;
+    declare_dead(fenced.process);
+  }
+}
+
 bool FailureDetector::on_member(const MemberProcess& process, Presence presence, bool is_goaktd) {
   Voter* const voter = node_.voters.add(process, node_.now);
   if (voter == nullptr) return false;
@@ -109,6 +121,7 @@ bool FailureDetector::on_member(const MemberProcess& process, Presence presence,
   voter->reported = presence;
   voter->reported_birthdate = process.birthdate;
   if (voter->presence() == before) return false;
+  voter->is_missed_by_gossip = false;
   if (!voter->is_present()) {
     request_round();
   } else {
@@ -167,6 +180,7 @@ bool FailureDetector::take_state(Voter& voter, const Heartbeat& message) {
   if (order_of(message) < order_of(voter.latest)) return false;
   if (!voter.is_member() && message.term > voter.latest.term) voter.readmit(node_.now);
   voter.latest = message;
+  voter.is_missed_by_gossip = false;
   if (message.state == ResolverState::left) voter.standing = Voter::Standing::gone;
   if (message.state == ResolverState::off) voter.has_resolver = false;
   return true;

@@ -49,6 +49,8 @@ class FailureDetector {
   void request(const Voter& voter, bool is_reliable,
                const NameAdmissions::Claim* question = nullptr);
   void declare_dead(const MemberProcess& process);
+  // Does so once for each silent member that another one has fenced, unless gossip has lost it.
+  void report_missed_failures();
 
   // Takes a report of gossip. Returns true if the presence of the member has changed.
   bool on_member(const MemberProcess& process, Presence presence, bool is_goaktd);

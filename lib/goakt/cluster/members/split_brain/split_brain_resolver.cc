@@ -254,6 +254,7 @@ void SplitBrainResolver::decide() {
   GOAKT_ASSERT(node_.is_open);
   if (has_actors(node_.state) && arbitration_->is_excluded()) give_way();
   fence_absent_members();
+  detector_.report_missed_failures();
   if (!node_.is_active()) try_to_activate();
   if (arbitration_->awaits_arbiter()) state_since_ = node_.now;
   if (node_.state == ResolverState::paused && node_.now - state_since_ >= options_.stable_after &&
@@ -293,7 +294,7 @@ void SplitBrainResolver::obey_fences(const Voter& sender, const Heartbeat& messa
       if (other != nullptr && other->is_member() && fence.term >= other->latest.term &&
           (other->has_resolver || !other->is_present())) {
         other->standing = Voter::Standing::fenced;
-        if (arbitration_->is_lost_by_fence(*other)) detector_.declare_dead(other->process);
+        other->is_missed_by_gossip = other->is_present();
       }
     }
   }
