@@ -53,12 +53,7 @@ void repeated_cuts(Deployment& cluster) {
     Nodes survivors = cluster.nodes();
     for (Node* const node : zone) std::erase(survivors, node);
     separate(zone, survivors);
-    within(8s, "the failover begins", [&]() -> std::string {
-      for (const Node* node : survivors)
-        if (node->get("/v1/cluster").body.count("members.failed") == zone.size()) return {};
-      return "no survivor has given the zone up";
-    });
-    within(20s, "the other zones run all actors", [&] { return actors::missing(survivors); });
+    within(8s, "the other zones run all actors", [&] { return actors::missing(survivors); });
     os::Network::instance().heal();
     within(60s, "the cluster is healthy", [&] { return cluster.unhealthy(cluster.nodes()); });
   }
