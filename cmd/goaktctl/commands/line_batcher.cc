@@ -1,5 +1,7 @@
 #include "commands/line_batcher.h"
 
+#include "goakt/config/admin_limits.h"
+
 #include <algorithm>
 
 namespace goaktctl {
@@ -36,10 +38,10 @@ std::optional<Batch> LineBatcher::take(bool partial) {
 
 std::size_t next_batch_lines(std::size_t lines, std::chrono::duration<double> took) {
   constexpr double kSeconds = 0.5;
-  constexpr double kNodeLimit = 10'000;
   const double fitting = static_cast<double>(lines) * kSeconds / std::max(took.count(), 1e-6);
-  return static_cast<std::size_t>(
-      std::clamp(fitting, static_cast<double>(LineBatcher::Limits().lines), kNodeLimit));
+  return static_cast<std::size_t>(std::clamp(fitting,
+                                             static_cast<double>(LineBatcher::Limits().lines),
+                                             static_cast<double>(goakt::config::kMaxMessageLines)));
 }
 
 }  // namespace goaktctl

@@ -3,6 +3,7 @@
 #include "commands/line_batcher.h"
 #include "exit_codes.h"
 #include "goakt/base/formats/read_file.h"
+#include "goakt/config/admin_limits.h"
 #include "interrupt.h"
 #include "output/text.h"
 #include "requests/stream.h"
@@ -28,8 +29,6 @@ using Clock = std::chrono::steady_clock;
 constexpr std::size_t kMaxReadAhead = 2;
 constexpr std::chrono::milliseconds kBatchDelay{100};
 constexpr std::size_t kReadSize = 256 * 1024;
-// The node accepts no longer request.
-constexpr std::size_t kMaxLineMebibytes = 16;
 constexpr const char* kUncertain = " may or may not have been accepted";
 
 // Reads input lines on its own thread and groups them into batches, up to two batches ahead of the
@@ -112,10 +111,10 @@ class BatchReader {
         batcher.set_max_lines(max_lines_);
         waiting_since.reset();
       }
-      if (batcher.unfinished_bytes() > (kMaxLineMebibytes << 20U)) {
+      if (batcher.unfinished_bytes() > goakt::config::kMaxMessageBody) {
         if (auto batch = batcher.rest(); batch && !push(std::move(*batch))) return;
         return end("line " + with_thousands(batcher.next_line()) + " is longer than " +
-                   std::to_string(kMaxLineMebibytes) + " MiB");
+                   std::to_string(goakt::config::kMaxMessageBody >> 20U) + " MiB");
       }
       if (!batcher.has_lines()) {
         waiting_since.reset();

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/config/admin_limits.h"
 #include "goakt/net/http/server/responder.h"
 #include "goakt/server/common/message.h"
 #include "goakt/server/common/problem_response.h"
@@ -112,8 +113,8 @@ struct Route {
 // before the server starts. After that, the table is thread-safe.
 class Router {
  public:
-  static constexpr std::size_t kSmallBody = 1 << 20;     // bytes
-  static constexpr std::size_t kMessageBody = 16 << 20;  // bytes
+  static constexpr std::size_t kSmallBody = 1 << 20;  // bytes
+  static constexpr std::size_t kMessageBody = config::kMaxMessageBody;
 
   // Adds a route that changes nothing. It rejects dryRun, unless the method is GET.
   Route& add(std::string_view method, std::string_view path, Role role, Handler handler,

@@ -7,6 +7,7 @@
 #include "goakt/base/formats/safe_text.h"
 #include "goakt/base/text.h"
 #include "goakt/base/uuid.h"
+#include "goakt/config/admin_limits.h"
 #include "goakt/net/http/client/failover.h"
 
 #include <algorithm>
@@ -167,11 +168,10 @@ std::optional<CallFailure> refuse_ambiguous_path(const Endpoints& endpoints,
 
 // Returns the first calls that fit into one batch, as its member "requests".
 std::vector<Json> batch_of(std::span<const Call> calls) {
-  constexpr std::size_t kMaxCalls = 1'000;
   constexpr std::size_t kMaxBytes = 512 << 10;
   std::vector<Json> requests;
   std::size_t bytes = 0;
-  for (const Call& call : calls.first(std::min(calls.size(), kMaxCalls))) {
+  for (const Call& call : calls.first(std::min(calls.size(), config::kMaxBatchRequests))) {
     bytes += call.target.size() + call.body.size();
     if (bytes > kMaxBytes) break;
     Json& request = requests.emplace_back(Json{{"method", call.method}, {"path", call.target}});

@@ -3,6 +3,7 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/base/formats/counted.h"
 #include "goakt/base/mutex.h"
+#include "goakt/config/admin_limits.h"
 #include "goakt/server/admin/pipeline/request_audit.h"
 #include "goakt/server/admin/resources/query_values.h"
 #include "goakt/server/common/query.h"
@@ -86,9 +87,9 @@ OrProblem<std::vector<Request>> requests_of_batch(const Request& batch) {
   if (items.empty())
     return problem(Problem::invalid_argument,
                    "the body needs the member requests, a list of at least one request");
-  if (items.size() > Batches::kMaxRequests)
+  if (items.size() > config::kMaxBatchRequests)
     return problem(Problem::invalid_argument,
-                   "a batch can have at most " + counted(Batches::kMaxRequests, "request"));
+                   "a batch can have at most " + counted(config::kMaxBatchRequests, "request"));
   if (body->members().size() != 1)
     return problem(Problem::invalid_argument, "the body must have only the member requests");
   const Request pattern = caller_of_batch(batch);

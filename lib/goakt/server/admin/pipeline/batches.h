@@ -20,8 +20,6 @@ class RequestAudit;
 // hide the results of those before it. Thread-safe.
 class Batches {
  public:
-  static constexpr std::size_t kMaxRequests = 1'000;
-
   // Authorizes and handles one request of a batch.
   using Handle = std::function<Response(Request&)>;
 

@@ -8,6 +8,7 @@
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/names/io/actor_directory.h"
+#include "goakt/config/admin_limits.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/lookup.h"
 #include "goakt/server/admin/admin_metrics.h"
@@ -42,7 +43,6 @@ namespace goakt::admin {
 namespace {
 
 constexpr std::int64_t kMaxAskMs = 300'000;
-constexpr std::size_t kMaxLines = 10'000;
 constexpr std::size_t kMaxAsksInFlight = 256;
 // A line is sent when this many further ones have been read.
 constexpr std::size_t kMaxLinesAhead = 256;
@@ -497,9 +497,11 @@ Prepared send_lines(const Request& request, const operations::LocalNode& node,
   const auto first = query_number(request, "firstLine", 1, 1, INT64_MAX / 2);
   if (!first) return problem(first.error());
   const std::string_view text = request.body;
-  if (static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n')) > kMaxLines) {
-    return problem(Problem::body_too_large,
-                   "the limit is " + std::to_string(kMaxLines) + " lines per request");
+  if (static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n')) >
+      config::kMaxMessageLines) {
+    return problem(
+        Problem::body_too_large,
+        "the limit is " + std::to_string(config::kMaxMessageLines) + " lines per request");
   }
   const auto key = CallKey::of(request);
   if (!key) return problem(key.error());
