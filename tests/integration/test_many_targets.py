@@ -104,6 +104,7 @@ def test_each_request_of_a_batch_needs_its_own_role(folder):
 
 @pytest.mark.parametrize("invalid", [
     {"method": "GET", "path": "/v1/actors"}, {"path": "/v1/actors/a"}, {"method": "POST", "path": "/v1/batch"},
+    {"method": "POST", "path": "/v1/trace"}, {"method": "POST", "path": "/v1/actors/a/ask"}, {"method": "POST", "path": "/v1/topics/news/messages/"},
     {"method": "DELETE", "path": "/v1/actors/a 204; DELETE /v1/actors/b"}, {"method": "DELETE", "path": "/v1/actors/a", "query": ""}, 7])
 def test_a_batch_with_an_invalid_request_changes_nothing(folder, invalid):
     with Node(folder, "--demo.kinds=true") as node:

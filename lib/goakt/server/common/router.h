@@ -70,6 +70,7 @@ struct Route {
   // The route sends messages, so an Idempotency-Key is for their receivers, and no cache of
   // responses may answer in their place.
   bool is_call = false;
+  bool is_batchable = true;                // A batch of the admin API may contain its requests.
   std::vector<std::string> segments = {};  // of the path
 
   // The rest says how the admin API serves a request about another node: see
@@ -79,8 +80,14 @@ struct Route {
   Handler by_remoting = {};
   Handler from_records = {};
 
+  // A batch passes on no Idempotency-Key, and cannot hold a streamed reply.
   Route& as_call() {
     is_call = true;
+    return never_batched();
+  }
+
+  Route& never_batched() {
+    is_batchable = false;
     return *this;
   }
 

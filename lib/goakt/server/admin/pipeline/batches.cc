@@ -22,7 +22,6 @@ namespace goakt::admin {
 
 namespace {
 
-constexpr std::string_view kBatchPath = "/v1/batch";
 // As for the line of a request that is sent alone.
 constexpr std::size_t kMaxBatchedPath = 8 << 10;
 // No further request of a batch begins after this time, or when the results have this size.
@@ -34,27 +33,34 @@ bool is_request_target(std::string_view text) {
          std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
 }
 
+// Other refusals, such as that of an unknown path, become the result of the request alone.
+bool is_batchable(const Router& router, Request& request) {
+  static_cast<void>(router.match(request));
+  return request.route == nullptr || request.route->is_batchable;
+}
+
 // `pattern` has the caller and the headers.
-OrProblem<Request> batched_request(const Json& item, std::size_t index, Request pattern) {
+OrProblem<Request> batched_request(const Router& router, const Json& item, std::size_t index,
+                                   Request pattern) {
   Fields fields(item);
   const auto method = fields.word("method", {"POST", "PUT", "PATCH", "DELETE"});
   if (item.text("method").empty()) fields.add_error("method", "is required");
   const std::string target = fields.required_text("path");
   const std::size_t query = std::min(target.find('?'), target.size());
+  pattern.method = method.value_or("");
+  pattern.path = target.substr(0, query);
   if (!target.empty() && !target.starts_with('/'))
     fields.add_error("path", "must begin with /");
   else if (!is_request_target(target))
     fields.add_error("path", "must be a percent-encoded path of at most 8 KiB");
-  if (target.starts_with(kBatchPath)) fields.add_error("path", "must not be that of a batch");
-  if (target.starts_with("/v1/topics/") && target.substr(0, query).ends_with("/messages"))
+  else if (!is_batchable(router, pattern))
     fields.add_error("path",
-                     "must not publish to a topic, because a batch cannot contain messages");
+                     "must not publish or send a message, or begin a trace or a batch; send many "
+                     "messages with POST /v1/messages");
   pattern.body = fields.raw("body").value_or("");
   auto errors = fields.finish();
   for (FieldError& error : errors) error.pointer.insert(0, "/requests/" + std::to_string(index));
   if (!errors.empty() || !method) return problem(ProblemDetails::invalid(std::move(errors)));
-  pattern.method = *method;
-  pattern.path = target.substr(0, query);
   if (query < target.size()) add_query(std::string_view(target).substr(query + 1), pattern);
   // In the query, because that is what a request keeps when it is forwarded.
   if (pattern.dry_run) pattern.query["dryRun"] = "true";
@@ -78,7 +84,7 @@ Request caller_of_batch(const Request& batch) {
   return request;
 }
 
-OrProblem<std::vector<Request>> requests_of_batch(const Request& batch) {
+OrProblem<std::vector<Request>> requests_of_batch(const Router& router, const Request& batch) {
   if (batch.has_query("node") || batch.is_forwarded)
     return problem(ProblemDetails::invalid("node", "belongs in the paths of the requests"));
   const auto body = Json::parse(batch.body);
@@ -96,7 +102,7 @@ OrProblem<std::vector<Request>> requests_of_batch(const Request& batch) {
   std::vector<Request> requests;
   requests.reserve(items.size());
   for (const Json& item : items) {
-    auto request = batched_request(item, requests.size(), pattern);
+    auto request = batched_request(router, item, requests.size(), pattern);
     if (!request) return problem(std::move(request).error());
     requests.push_back(*std::move(request));
   }
@@ -186,12 +192,12 @@ Batches::Batches(Handle handle, const RequestAudit& audit, std::size_t max_bytes
       pool_(RequestPool::kMaxRequests, RequestPool::kCapacity, max_bytes) {}
 
 void Batches::add_route(Router& router) {
-  router.change("POST", kBatchPath, Role::operate, std::bind_front(&Batches::prepare, this))
-      .never_forwarded();
+  const auto plan = [this, &router](const Request& batch) { return prepare(router, batch); };
+  router.change("POST", "/v1/batch", Role::operate, plan).never_forwarded().never_batched();
 }
 
-Prepared Batches::prepare(const Request& batch) {
-  auto requests = requests_of_batch(batch);
+Prepared Batches::prepare(const Router& router, const Request& batch) {
+  auto requests = requests_of_batch(router, batch);
   if (!requests) return problem(std::move(requests).error());
   PlannedChange change{"batch", "requests", "would handle " + counted(requests->size(), "request"),
                        nullptr};

@@ -38,7 +38,7 @@ class Batches {
  private:
   class Run;
 
-  Prepared prepare(const Request& batch);
+  Prepared prepare(const Router& router, const Request& batch);
   // Returns the list of the results.
   OrProblem<Json> execute(const Request& batch, std::vector<Request> requests);
 

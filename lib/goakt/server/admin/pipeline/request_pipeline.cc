@@ -119,12 +119,6 @@ Response RequestPipeline::handle(Request& request) {
 Response RequestPipeline::handle_batched(Request& request) {
   const auto begin = std::chrono::steady_clock::now();
   std::optional<Response> response = authorize(request);
-  // Their responses may be streams, and their idempotency keys are those of their receivers.
-  if (!response && (request.route->is_call || request.route->path == "/v1/trace"))
-    response = problem_response(
-        ProblemDetails(Problem::invalid_argument, "a batch cannot contain messages or a trace")
-            .with_hint("send many messages with POST /v1/messages"),
-        request);
   try {
     if (!response) response = process_as_sent(request);
   } catch (const std::exception& error) {

@@ -104,10 +104,11 @@ void add_topic_routes(Router& router, const operations::LocalNode& node,
              [&node](const Request& request) { return list_topics(request, node); });
   router.add("GET", "/v1/topics/{topic}", Role::viewer,
              [&node](const Request& request) { return get_topic(request, node); });
-  router.change(
-      "POST", "/v1/topics/{topic}/messages", Role::operate,
-      [&node, &types](const Request& request) { return publish_message(request, node, types); },
-      Router::kMessageBody);
+  const auto publish = [&node, &types](const Request& request) {
+    return publish_message(request, node, types);
+  };
+  router.change("POST", "/v1/topics/{topic}/messages", Role::operate, publish, Router::kMessageBody)
+      .never_batched();
   router.add("GET", "/v1/topics/{topic}/stream", Role::operate,
              [&node, &types, &pump](const Request& request) {
                return tail_topic(request, node, types, pump);

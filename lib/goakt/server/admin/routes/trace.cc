@@ -167,7 +167,8 @@ void add_trace_routes(Router& router, const operations::LocalNode& node,
     return problem(Problem::peer_unsupported, "only a goaktd member can trace its actors, and " +
                                                   node.name_of(*address) + " is none");
   };
-  router.add("POST", "/v1/trace", Role::operate, anywhere).never_forwarded().plans = true;
+  router.add("POST", "/v1/trace", Role::operate, anywhere).never_forwarded().never_batched().plans =
+      true;
 }
 
 }  // namespace goakt::admin
