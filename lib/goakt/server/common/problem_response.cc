@@ -1,5 +1,7 @@
 #include "goakt/server/common/problem_response.h"
 
+#include <exception>
+
 namespace goakt::server {
 
 Response problem_response(const ProblemDetails& details, const Request& request) {
@@ -17,6 +19,14 @@ Response problem_response(const ProblemDetails& details, const Request& request)
   if (!details.allow().empty()) response.set_header("Allow", details.allow());
   if (response.status == 401) response.set_header("WWW-Authenticate", "Bearer");
   return response;
+}
+
+Response guarded_response(const std::function<Response(Request&)>& handle, Request& request) {
+  try {
+    return handle(request);
+  } catch (const std::exception& error) {
+    return problem_response(ProblemDetails(Problem::internal, error.what()), request);
+  }
 }
 
 void log_problem(const Logger& log, const Request& request, const Response& response) {

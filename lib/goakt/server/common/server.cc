@@ -9,7 +9,6 @@
 #include "goakt/server/common/router.h"
 
 #include <algorithm>
-#include <exception>
 
 namespace goakt::server {
 
@@ -152,7 +151,7 @@ http::server::Server::Admission HttpServer::admit(const http::server::Request& h
     }
     permit->workers->submit([this, admitted = std::move(request), responder = std::move(responder),
                              place = std::move(permit->place)]() mutable {
-      Response response = answer(admitted);
+      Response response = guarded_response(handle_, admitted);
       place.reset();  // First, because the client's next request may need it.
       respond(std::move(response), admitted, responder);
     });
@@ -195,14 +194,6 @@ Request HttpServer::request_of(const http::server::Request& received) const {
   request.listener = received.is_http_1_0 ? ListenerKind::proxy : kind_;
   read_headers(received.fields, request);
   return request;
-}
-
-Response HttpServer::answer(Request& request) const {
-  try {
-    return handle_(request);
-  } catch (const std::exception& error) {
-    return problem_response(ProblemDetails(Problem::internal, error.what()), request);
-  }
 }
 
 }  // namespace goakt::server

@@ -73,7 +73,6 @@ class HttpServer {
   void respond(Response response, Request& request, http::server::Responder& responder) const;
   http::server::Response reject(const http::server::InvalidRequest& invalid) const;
   Request request_of(const http::server::Request& received) const;
-  Response answer(Request& request) const;
 
   const ListenerKind kind_;
   const Options options_;

@@ -13,7 +13,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <exception>
 #include <functional>
 #include <tuple>
 #include <utility>
@@ -119,11 +118,8 @@ Response RequestPipeline::handle(Request& request) {
 Response RequestPipeline::handle_batched(Request& request) {
   const auto begin = std::chrono::steady_clock::now();
   std::optional<Response> response = authorize(request);
-  try {
-    if (!response) response = process_as_sent(request);
-  } catch (const std::exception& error) {
-    response = problem_response(ProblemDetails(Problem::internal, error.what()), request);
-  }
+  if (!response)
+    response = guarded_response([this](Request& one) { return process_as_sent(one); }, request);
   count(request, *response, std::chrono::steady_clock::now() - begin);
   return *std::move(response);
 }
