@@ -18,10 +18,10 @@ BEGIN
     ORDER BY at LIMIT 1;
     IF FOUND THEN RETURN NEXT; END IF;
     -- The wake-up of a due message is at most one lease ahead.
-    SELECT least(oldest, min(due_since(id, fronts_of(id)))) INTO oldest FROM (
+    SELECT least(oldest, min(due_since(id, or_beginning(stored.fronts)))) INTO oldest FROM (
       SELECT DISTINCT id FROM (
         SELECT id FROM wake_ups WHERE kind = front.kind AND at BETWEEN front.at AND after(lease_ms)
-        ORDER BY at LIMIT most_actors) head) waiting;
+        ORDER BY at LIMIT most_actors) head) waiting LEFT JOIN LATERAL row_of(id) stored ON true;
   END LOOP;
   RETURN QUERY SELECT (SELECT min(id) FROM losses), oldest, now(),
     (SELECT count(*) FROM (

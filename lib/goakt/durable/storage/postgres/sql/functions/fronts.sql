@@ -10,10 +10,6 @@
 CREATE FUNCTION or_beginning(fronts queue_fronts) RETURNS queue_fronts IMMUTABLE
   RETURN coalesce(fronts, '(0,0,-infinity,0,,)');
 
-CREATE FUNCTION fronts_of(actor text) RETURNS queue_fronts AS $$ BEGIN
-  RETURN or_beginning((SELECT fronts FROM row_of(actor)));
-END $$ LANGUAGE plpgsql;
-
 -- Returns one row. An actor without fronts has left few dead rows, so if it has no messages, one scan can
 -- stand in for those of all its queues. The planner inlines it; OFFSET has each column computed once.
 CREATE FUNCTION queues_of(actor text, stored queue_fronts) RETURNS TABLE (fronts queue_fronts, may_have_messages bool)
