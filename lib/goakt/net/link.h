@@ -14,6 +14,7 @@
 #include <functional>
 #include <limits>
 #include <list>
+#include <map>
 #include <memory>
 #include <optional>
 #include <type_traits>
@@ -30,7 +31,7 @@ struct LinkOptions {
   std::size_t max_connections = 1;
   // Further connections are closed as soon as they have no call.
   std::size_t max_idle_connections = std::numeric_limits<std::size_t>::max();
-  // The limits of the work that waits for a connection, and their name in the metrics.
+  // The limits of each lane's work that waits for a connection, and their name in the metrics.
   Limit limit = Limit::requests_for_link;
   std::size_t max_queued = 65'536;
   std::size_t max_queued_bytes = 256 * 1024 * 1024;
@@ -39,8 +40,9 @@ struct LinkOptions {
   Duration max_backoff = std::chrono::milliseconds(20);
 };
 
-// A kind of calls that never wait behind those of another kind. A connection belongs to a lane only
-// while it has unanswered calls, so a link needs no more of them than it has busy lanes.
+// A kind of calls that never wait behind those of another kind, and are never refused because of
+// them. A connection belongs to a lane only while it has unanswered calls, so a link needs no more
+// of them than it has busy lanes.
 struct LinkLane {
   int id = 0;
   // A call takes the first connection of its lane with fewer unanswered calls, so that calls share
@@ -66,12 +68,13 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
 
   // Passes the work to either send() or reject(), possibly before it returns. Errors: that of a
   // dial that has begun after this call; request_timeout if the deadline passes first;
-  // remote_send_backpressure if too much work waits; that of close().
+  // remote_send_backpressure if too much work of the lane waits; that of close().
   void submit(Work work, LinkLane lane = {}) {
     Lock lock(mutex_);
     is_used_ = true;
+    Queued& queued = queued_[lane.id];
     const bool is_full =
-        queued_ >= options_.max_queued || queued_bytes_ >= options_.max_queued_bytes;
+        queued.calls >= options_.max_queued || queued.bytes >= options_.max_queued_bytes;
     if (closed_ || at_limit(options_.limit, is_full)) {
       const Error why(closed_.value_or(ErrorCode::remote_send_backpressure));
       lock.unlock();
@@ -85,8 +88,8 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
       return send(slot.connection.get(), work);
     }
     if (!slot.connection) watch_deadline(work.deadline);
-    ++queued_;
-    queued_bytes_ += work.size();
+    ++queued.calls;
+    queued.bytes += work.size();
     slot.queue.push_back({std::move(work)});
     if (slot.state == State::dialing || slot.state == State::flushing) return;
     const SlotPtr selected = *slot.position;
@@ -204,6 +207,11 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
   struct Entry {
     Work work;
     bool has_dial = false;  // one has begun since the work was queued
+  };
+
+  struct Queued {
+    std::size_t calls = 0;
+    std::size_t bytes = 0;
   };
 
   struct Slot;
@@ -367,7 +375,7 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
       if (connection != slot.connection.get()) return;
       due.swap(slot.queue);
       slot.queue.reserve(std::min(due.size(), kMaxReserved));
-      subtract(due);
+      subtract(slot, due);
       slot.state = State::ready;
       if (counts_calls()) slot.in_flight += due.size();
       // Under load, a connection that comes too late for its call must serve the next ones.
@@ -427,15 +435,16 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
       Lock lock(mutex_);
       for (Entry& entry : std::exchange(slot.queue, {}))
         (has_failed(entry) ? failed : slot.queue).push_back(std::move(entry));
-      subtract(failed);
+      subtract(slot, failed);
       remove_if_unused(slot);
     }
     for (Entry& entry : failed) reject(entry.work, why);
   }
 
-  void subtract(const std::vector<Entry>& dequeued) GOAKT_REQUIRES(mutex_) {
-    queued_ -= dequeued.size();
-    for (const Entry& entry : dequeued) queued_bytes_ -= entry.work.size();
+  void subtract(const Slot& slot, const std::vector<Entry>& dequeued) GOAKT_REQUIRES(mutex_) {
+    Queued& queued = queued_[slot.lane];
+    queued.calls -= dequeued.size();
+    for (const Entry& entry : dequeued) queued.bytes -= entry.work.size();
   }
 
   void watch_deadline(TimePoint deadline) GOAKT_REQUIRES(mutex_) {
@@ -472,9 +481,8 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
   Mutex mutex_;
   // With one connection for each call, the idle ones are first, beginning with the last one used.
   Slots slots_ GOAKT_GUARDED_BY(mutex_);
-  // The sums of their queues.
-  std::size_t queued_ GOAKT_GUARDED_BY(mutex_) = 0;
-  std::size_t queued_bytes_ GOAKT_GUARDED_BY(mutex_) = 0;
+  // The sums of their queues, by lane. A slot changes its lane only while its queue is empty.
+  std::map<int, Queued> queued_ GOAKT_GUARDED_BY(mutex_);
   // The first of the dials that have failed since the last connection, and the end of the backoff.
   std::optional<TimePoint> failing_since_ GOAKT_GUARDED_BY(mutex_);
   TimePoint next_dial_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();

@@ -98,6 +98,29 @@ TEST_CASE("the work that waits for a connection is limited, and fails at its dea
   CHECK(link->release_if_idle());
 }
 
+TEST_CASE("a lane whose queue is full does not make the link refuse the work of another lane") {
+  const auto link = std::make_shared<FailingLink>(
+      net::LinkOptions{.max_connections = 4, .max_queued = 2, .max_queued_bytes = 4});
+  constexpr net::LinkLane kLookups{.id = 1}, kWrites{.id = 2}, kRenewals{.id = 3};
+  for (const char* name : {"a", "b", "c"}) link->submit({name, link->now() + 1s}, kLookups);
+  for (const char* name : {"large", "d"}) link->submit({name}, kWrites);
+  link->submit({"e"}, kRenewals);
+  CHECK(link->failed() == Failures{{"c", ErrorCode::remote_send_backpressure},
+                                   {"d", ErrorCode::remote_send_backpressure}});
+  CHECK(link->dials.size() == 3);
+
+  // Work that leaves makes room in its own lane only.
+  link->advance_clock(1s);
+  CHECK(link->failed() ==
+        Failures{{"a", ErrorCode::request_timeout}, {"b", ErrorCode::request_timeout}});
+  link->submit({"f"}, kLookups);
+  link->submit({"g"}, kWrites);
+  CHECK(link->failed() == Failures{{"g", ErrorCode::remote_send_backpressure}});
+
+  link->close(ErrorCode::system_shutting_down);
+  while (!link->dials.empty()) link->refuse();
+}
+
 TEST_CASE("a dial may last as long as any of the work that waits for it") {
   const auto link = std::make_shared<FailingLink>(net::LinkOptions());
   for (const auto timeout : {1s, 3s, 2s}) link->submit({"a", link->now() + timeout});
