@@ -7,7 +7,7 @@ from support import build
 from support.admin import create_actor, request
 from support.cluster import NO_SPREAD
 from support.rolls import RolledCluster, Traffic, result_of
-from support.waiting import eventually, invariant
+from support.waiting import becomes, eventually, invariant
 
 
 @contextlib.contextmanager
@@ -63,6 +63,18 @@ def test_the_first_broken_pod_of_two_is_never_ready_and_can_be_rolled_back(folde
 
         new.stop()
         await_ready(start(cluster, 1, 1))
+
+
+@pytest.mark.slow
+def test_a_rejected_pod_has_no_drain_to_undo_afterwards_and_keeps_that_of_an_operator(folder):
+    with pods(folder, 2) as cluster:
+        old = await_ready(start(cluster, 0, 1))
+        with Traffic(cluster, each=3):
+            new = start(cluster, 1, 2, "throw")
+            await_rejection(old, new)
+        new.ctl("drain", "self", "--yes")
+        becomes(lambda: [(line["state"], line["by"] == "rollout") for line in new.lines("node state changed")],
+                [("draining", True), ("active", True), ("draining", False), ("drained", False)])
 
 
 @pytest.mark.slow

@@ -358,8 +358,9 @@ coro::Task<Status> Drainer::run(Operation& operation, const DrainRequest& reques
     GOAKT_CO_TRY(const cluster::Plan planned, co_await forecast(request));
     GOAKT_CO_CHECK(cluster::check_losses(planned, accepted));
   }
+  const NodeState before = state_.get();
+  const bool had_cordon_rule = state_.has_cordon_rule();
   if (request.moves_actors) {
-    const NodeState before = state_.get();
     co_await state_.enter(NodeState::draining, request.cause);
     // Of two members that begin at the same time, at least one now knows of the other.
     const OrProblem<void> enough = check_survivors();
@@ -393,7 +394,14 @@ coro::Task<Status> Drainer::run(Operation& operation, const DrainRequest& reques
   if (!losses.empty())
     deps_.log.info("the drain could not keep everything", {{"losses", losses.describe()}});
   if (is_shutdown && ended && losses.concerns_state()) ended = failure_of_lossy_stop();
-  if (!is_committed) {
+  if (request.restores_state && !leaves) {
+    // The rule of a cordon may have been added or removed meanwhile.
+    const bool follows_rule =
+        before == NodeState::active || (before == NodeState::cordoned && had_cordon_rule);
+    const NodeState by_rule = state_.has_cordon_rule() ? NodeState::cordoned : NodeState::active;
+    const NodeState after = follows_rule ? by_rule : before;
+    co_await state_.enter(after, request.cause);
+  } else if (!is_committed) {
     const NodeState after = request.keeps_cordoned || state_.has_cordon_rule() ? NodeState::cordoned
                                                                                : NodeState::active;
     co_await state_.enter(after, request.cause);

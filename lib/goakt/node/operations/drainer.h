@@ -31,6 +31,9 @@ struct DrainRequest {
   bool is_forced = false;
   // If false, a drain that does not succeed makes the node active again.
   bool keeps_cordoned = true;
+  // The drain only moves the work away. However it ends, the node returns to the state that it had,
+  // within the same operation, so that no later drain or cordon can be undone by mistake.
+  bool restores_state = false;
 };
 
 // Drains this node: moves its actors to other members, and deactivates its grains. At most one

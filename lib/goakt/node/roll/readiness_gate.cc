@@ -154,31 +154,24 @@ void ReadinessGate::reject(std::string reason, const Members& old) {
   maintenance.set_unproven(true);
   const cluster::ClusterView view = node_.view();
   if (taking_back_ || !cluster::is_in_service(view.self())) return;
-  // It is forced because the node stays, so the number of the other members does not matter.
+  // It is forced because the node stays, so the number of the other members does not matter. An
+  // unproven node gets only the work that no other can do. If it stayed drained, the last old pod
+  // would have nowhere to move its actors when it stops.
   const auto started = maintenance.drainer().start({.cause = {.by = kCaller},
                                                     .to = ids_of_members(old),
                                                     .is_forced = true,
-                                                    .keeps_cordoned = false});
+                                                    .restores_state = true});
   if (started)
     taking_back_ = *started;
   else
     log_.warn("the work of this node is not taken back", {{"reason", started.error().detail()}});
 }
 
-// An unproven node gets only the work that no other can do. If it stayed drained, the last old pod
-// would have nowhere to move its actors when it stops.
 void ReadinessGate::end_taking_back() {
   const operations::OperationStatus drain = std::exchange(taking_back_, nullptr)->status();
-  if (drain.state == operations::OperationState::succeeded) {
-    operations::Maintenance& maintenance = node_.registry()->maintenance;
-    // A drain that is running now is somebody else's, and undrain() would cancel it.
-    if (!maintenance.drainer().check_idle()) return;
-    // It fails only if the node is leaving.
-    static_cast<void>(maintenance.cordons().undrain({.by = kCaller}));
-  } else if (is_rejected() && !is_open_) {
-    trial_->rejection += kWorkRemains + drain.id;
-    show_rejection();
-  }
+  if (drain.state == operations::OperationState::succeeded || !is_rejected() || is_open_) return;
+  trial_->rejection += kWorkRemains + drain.id;
+  show_rejection();
 }
 
 void ReadinessGate::end_trial() {
