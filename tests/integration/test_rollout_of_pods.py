@@ -106,6 +106,49 @@ def test_a_rejection_outlasts_the_restart_of_the_last_old_pod_but_not_its_cordon
         await_ready(new)
 
 
+def restart(cluster, number, version, fault=""):
+    """The container restarts, and the pod keeps its volumes."""
+    cluster.started[number].stop()
+    cluster.started[number].log_path.unlink()
+    return start(cluster, number, version, fault)
+
+
+def await_reason(old, new, text):
+    """Waits until the new pod, which must have no work meanwhile, is rejected for that reason."""
+    def is_reported():
+        invariant(not is_ready(new) and not kinds_on(new), "the new pod is not ready, and has no share")
+        findings = request(old, "GET", "/v1/cluster/check")[1]["findings"]
+        return any(one["subject"] == "new-version" and text in one["detail"] for one in findings)
+    eventually("the rejection", is_reported)
+
+
+@pytest.mark.slow
+def test_a_pod_that_restarts_during_its_trial_is_rejected_until_it_is_replaced(folder):
+    with pods(folder, 2) as cluster:
+        old = await_ready(start(cluster, 0, 1))
+        for name in "abc":
+            create_actor(old, {"name": name, "kind": "rolled.sound"})
+        assert kinds_on(await_ready(start(cluster, 1, 2))) == ["rolled.sound"]
+        for _ in range(2):
+            new = restart(cluster, 1, 2)
+            await_reason(old, new, "has crashed or was restarted")
+        new.stop()
+        (new.folder / "admin.sock.trial").unlink()
+        assert kinds_on(await_ready(start(cluster, 1, 2))) == ["rolled.sound"]
+
+
+@pytest.mark.slow
+def test_a_rejected_pod_keeps_its_reason_after_a_restart_and_still_takes_over(folder):
+    with pods(folder, 2) as cluster:
+        old = await_ready(start(cluster, 0, 1))
+        with Traffic(cluster, each=3):
+            await_rejection(old, start(cluster, 1, 2, "throw"))
+        new = restart(cluster, 1, 2, "throw")
+        await_reason(old, new, "the total is wrong")
+        old.stop()
+        assert kinds_on(await_ready(new))
+
+
 @pytest.mark.slow
 def test_without_traffic_an_update_scaling_and_a_rollback_all_end_ready(folder):
     with pods(folder, 3) as cluster:

@@ -16,6 +16,7 @@ namespace goakt::roll {
 namespace {
 
 constexpr const char* kGateCheck = "new-version";
+constexpr const char* kRestartedOnTrial = "the pod has crashed or was restarted after its update";
 constexpr const char* kWorkRemains = "; not all work was taken back: goaktctl op get ";
 
 constexpr std::chrono::milliseconds kPauseBeforeTrial{50};
@@ -52,8 +53,12 @@ std::vector<cluster::MemberId> ids_of_members(const ReadinessGate::Members& memb
 }  // namespace
 
 ReadinessGate::ReadinessGate(const operations::LocalNode& node, operations::Health& health,
-                             Actions actions, Logger log)
-    : node_(node), health_(health), actions_(std::move(actions)), log_(std::move(log)) {
+                             Actions actions, TrialFile file, Logger log)
+    : node_(node),
+      health_(health),
+      actions_(std::move(actions)),
+      file_(std::move(file)),
+      log_(std::move(log)) {
   health_.new_version.set(operations::Check{
       kGateCheck, false, Problem::starting,
       "the node has yet to compare its version of the application with that of the members"});
@@ -65,7 +70,10 @@ Duration ReadinessGate::step() {
   if (health_.has_started() && !node_.system().is_running()) return kPauseAfterVerdict;
   if (taking_back_ && taking_back_->has_finished()) end_taking_back();
   const Members old = predecessors(node_.view());
-  if (old.empty()) {
+  if (is_rolled_) inherited_rejection_.clear();
+  if (!inherited_rejection_.empty()) {
+    resume_trial();
+  } else if (old.empty()) {
     end_trial();
   } else if (!trial_) {
     begin_trial(old);
@@ -112,10 +120,23 @@ bool ReadinessGate::is_otherwise_ready() const {
 void ReadinessGate::begin_trial(const Members& old) {
   if (!is_open_) node_.registry()->maintenance.set_unproven(true);
   if (!is_otherwise_ready()) return;
+  // The share may crash the process, which can then write nothing.
+  leave_for_next_process(kRestartedOnTrial);
   renew_probation();
   const cluster::ClusterView view = node_.view();
   if (cluster::is_active(view.self())) actions_.take_share(actions_.observe(old));
   trial_ = Trial{.watched_since = SystemClock::instance().now()};
+}
+
+void ReadinessGate::resume_trial() {
+  node_.registry()->maintenance.set_unproven(true);
+  // Until the node is ready, it may not have found the older members.
+  if (!is_otherwise_ready()) return;
+  trial_ = Trial{.rejection = std::exchange(inherited_rejection_, {})};
+  const Members old = predecessors(node_.view());
+  if (old.empty()) return end_trial();
+  renew_probation();
+  reject(trial_->rejection, old);
 }
 
 // A watch that has passed is followed by the next, because the drain of the next pod brings more
@@ -146,6 +167,7 @@ void ReadinessGate::watch(const Members& old) {
 
 void ReadinessGate::reject(std::string reason, const Members& old) {
   log_.warn("this version of the application is rejected", {{"reason", reason}});
+  leave_for_next_process(reason);
   trial_->rejection = std::move(reason);
   is_open_ = false;
   show_rejection();
@@ -179,7 +201,10 @@ void ReadinessGate::end_trial() {
   if (!trial_ && (is_open_ || !is_otherwise_ready())) return;
   if (is_rejected() && is_open_) return;
   // A rejection is kept while the node serves, because an old pod may only be restarting.
-  if (!is_rejected()) trial_.reset();
+  if (!is_rejected()) {
+    trial_.reset();
+    file_.remove();
+  }
   if (probation_of(node_.system()) == probation_) {
     set_probation(node_.system(), 0, /*is_rejected=*/false);
     node_.stored().on_roll_changed();
@@ -202,6 +227,14 @@ void ReadinessGate::show_rejection() {
   health_.new_version.set(operations::Check{
       kGateCheck, false, Problem::application_not_ready,
       "this version of the application is worse than the previous one", trial_->rejection});
+}
+
+void ReadinessGate::leave_for_next_process(const std::string& rejection) const {
+  if (const Status written = file_.write(rejection); !written)
+    log_.log(
+        LogLevel::warn,
+        "the trial of this version was not saved; after a restart, the node takes a share again",
+        written.error());
 }
 
 }  // namespace goakt::roll

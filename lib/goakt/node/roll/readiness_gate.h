@@ -12,6 +12,7 @@
 #include "goakt/node/operations/operations.h"
 #include "goakt/node/roll/judgement.h"
 #include "goakt/node/roll/machine.h"
+#include "goakt/node/roll/trial_file.h"
 
 #include <cstdint>
 #include <functional>
@@ -25,9 +26,13 @@ namespace goakt::roll {
 // node that joins members with an older version does for itself what a roll would do: it takes its
 // share, becomes ready only if it passes the watch, and otherwise gives its work back.
 //
-// The trial is not a record, so it ends with the pod, and no rollback has to cancel it. It also
-// ends when no older member is at work any more, because the updated ones are then all that is
-// left.
+// The trial goes on after the node is ready, until no older member is at work any more, or enough
+// younger ones are on trial. As in a roll, a restart of the process during that time is a
+// rejection, and the new process takes no share.
+//
+// A rejection lasts as long as the pod, across restarts of its process. The node serves in spite of
+// it only while no older member can. It is kept in a TrialFile and not in a record, so no rollback
+// has to cancel it, and a pod that replaces this one is judged anew.
 class GOAKT_INTERNAL_API ReadinessGate {
  public:
   using Members = std::vector<cluster::Member>;
@@ -45,7 +50,7 @@ class GOAKT_INTERNAL_API ReadinessGate {
 
   // Call it before the node of a cluster starts. The first two arguments must outlive it.
   ReadinessGate(const operations::LocalNode& node, operations::Health& health, Actions actions,
-                Logger log);
+                TrialFile file, Logger log);
 
  private:
   // What this node knows about its version, from its share on.
@@ -65,6 +70,7 @@ class GOAKT_INTERNAL_API ReadinessGate {
   bool is_rejected() const { return trial_ && !trial_->rejection.empty(); }
 
   void begin_trial(const Members& old);
+  void resume_trial();
   void watch(const Members& old);
   void reject(std::string reason, const Members& old);
   void end_taking_back();
@@ -73,10 +79,12 @@ class GOAKT_INTERNAL_API ReadinessGate {
 
   void renew_probation();
   void show_rejection();
+  void leave_for_next_process(const std::string& rejection) const;
 
   const operations::LocalNode& node_;
   operations::Health& health_;
   const Actions actions_;
+  const TrialFile file_;
   const Logger log_;
 
   // These belong to the thread.
@@ -86,6 +94,8 @@ class GOAKT_INTERNAL_API ReadinessGate {
   bool is_rolled_ = false;
   // When the older members were last no worse off than this node.
   TimePoint last_able_ = SystemClock::instance().now();
+  // What the previous process of the pod has left, until it has become part of the trial.
+  std::string inherited_rejection_ = file_.read();
   std::optional<Trial> trial_;
   // Differs from the numbers of all rolls.
   std::uint64_t probation_ = std::uint64_t{1} << 63;

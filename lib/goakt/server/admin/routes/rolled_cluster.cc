@@ -3,6 +3,7 @@
 #include "goakt/base/async/poll_loop.h"
 #include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/cluster/placement/choose_node.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/config/topology.h"
 #include "goakt/node/node.h"
 #include "goakt/node/operations/maintenance.h"
@@ -11,6 +12,7 @@
 #include "goakt/server/admin/forwarding/member_outcomes.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/resources/members.h"
+#include "goakt/server/common/listen_address.h"
 
 #include <algorithm>
 #include <chrono>
@@ -234,9 +236,13 @@ std::unique_ptr<roll::ReadinessGate> make_readiness_gate(const Router& here, nod
     const RolledCluster rolled{request, here, whole.local(), whole.operations()};
     rolled.give_share(members.back().name, members);
   };
-  return std::make_unique<roll::ReadinessGate>(node, whole.health(),
-                                               roll::ReadinessGate::Actions{observe, take_share},
-                                               whole.options().log.named("cluster"));
+  // The chart puts the socket on a volume that lasts exactly as long as the pod.
+  std::string socket_path = whole.reloader().settings().get(config::kAdminSocket);
+  if (socket_path.empty() || socket_path == "auto") socket_path = server::default_socket_path();
+  const std::string version = whole.reloader().settings().get(config::kClusterAppVersion);
+  return std::make_unique<roll::ReadinessGate>(
+      node, whole.health(), roll::ReadinessGate::Actions{observe, take_share},
+      roll::TrialFile(socket_path + ".trial", version), whole.options().log.named("cluster"));
 }
 
 }  // namespace goakt::admin
