@@ -282,8 +282,6 @@ goakt_planted_fault(datacenter-ignored ${policy}
   "node_.datacenter != record_.datacenter" "false" --evacuation)
 goakt_planted_fault(pass-never-expires ${policy}
   "confirmed_at_ + own_times_.lease" "TimePoint::max()" --isolated-owner)
-goakt_planted_fault(promotion-without-step ${policy}
-  "std::max(record_.epoch.number, claim.epoch) + kPromotionStep" "record_.epoch.number + 1" --outage-after-promotion)
 
 goakt_fault_tests(goaktd)
 

@@ -9,6 +9,9 @@ goakt_planted_fault(old-response-counts cluster/members/split_brain/failure_dete
 # It takes a third datacenter, which reads from a former primary that lists no member.
 goakt_planted_fault(promoted-at-once cluster/lease/lease_policy.cc
   "first_response_at_ > now_ - times().lease" "false")
+# It takes a former owner that goes on changing the lease on its own primary. The marks already keep the promoted datacenter off that server.
+goakt_planted_fault(promotion-without-step cluster/lease/lease_policy.cc
+  "std::max(record_.epoch.number, claim.epoch) + kPromotionStep" "record_.epoch.number + 1")
 # The nodes also avoid a superseded server if their URL has another one.
 goakt_planted_fault(tombstone-ignored cluster/lease/lease_policy.cc
   "!node_.datacenter.empty() && record_.is_tombstone()" "false")

@@ -196,6 +196,23 @@ TEST_CASE("store transfer: of two promotions on two primaries, exactly one is su
   CHECK(sites.after(2s) == "serving* superseded");
 }
 
+TEST_CASE("store transfer: a promotion outranks the later changes on the former primary") {
+  Sites sites{"fra1", "nyc1"};
+  const std::int64_t shared = sites.primary.record().epoch.number;
+  storage::MemoryLease second = sites.fail_over();
+  sites["nyc1"].server = &second;
+  sites.tell("nyc1", transfer("fra", "nyc"));
+  REQUIRE(sites.after(15s) == "serving* serving*");
+  sites.start("fra2", sites.primary);
+  REQUIRE(sites.after(7s) == "serving* serving* serving*");
+  sites.stop("fra2");
+  const std::int64_t former = sites.primary.record().epoch.number;
+  REQUIRE(former > shared + 1);
+  sites.tell("fra1", {.claim = {"nyc", second.record().epoch.number}});
+  sites.tell("nyc1", {.claim = {"fra", former}});
+  CHECK(sites.after(2s) == "superseded serving*");
+}
+
 TEST_CASE("store transfer: a former primary stays superseded when the claim is forgotten") {
   Sites sites{"fra1"};
   sites.tell("fra1", {.claim = {"nyc", kPromotionStep + 1}});
