@@ -1,9 +1,9 @@
 #include "command.h"
 #include "commands/drain.h"
+#include "commands/roll_report.h"
 #include "commands/shell_command.h"
 #include "exit_codes.h"
 #include "goakt/base/async/poll_loop.h"
-#include "goakt/base/formats/counted.h"
 #include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/hash.h"
 #include "goakt/base/text.h"
@@ -24,7 +24,7 @@
 #include <utility>
 
 // The client of a rolling restart. The nodes decide each step (goakt/node/roll/machine.h); this
-// runs the commands that they ask for, and prints.
+// runs the commands that they ask for.
 
 namespace goaktctl {
 
@@ -186,13 +186,6 @@ std::string duration_words(goakt::Duration time) {
   return short_duration(std::chrono::duration<double>(time).count());
 }
 
-// Returns null if the list has no item of that name.
-const Json* find_named(std::span<const Json> items, const std::string& name) {
-  const auto found =
-      std::ranges::find_if(items, [&](const Json& item) { return item.text("name") == name; });
-  return found == items.end() ? nullptr : &*found;
-}
-
 class Roll {
  public:
   Roll(Session& session, const RollOptions& o) : session_(session), o_(o) {}
@@ -204,7 +197,7 @@ class Roll {
     if (o_.cancels) return cancel(stored->text("node"));
     const auto steps = plan(stored->text("node"));
     if (!steps) return session_.report(steps.error());
-    if (session_.settings().on("dry-run")) return print_plan(*steps);
+    if (session_.settings().on("dry-run")) return print_roll_plan(session_, *steps, losses_);
     std::vector<std::string> names;
     for (const Json& step : *steps) {
       names.push_back(step.text("name"));
@@ -217,8 +210,10 @@ class Roll {
     set_exit_message({});
     // A roll that was refused, or that another run has, is not ours to describe.
     if (!ended && (roll_.is_null() || roll_.find("refusal"))) return session_.report(ended.error());
-    print_members();
-    return ended ? report_end() : report_stop(ended.error());
+    const bool are_current = read_members().has_value();
+    print_rolled_members(session_, roll_, members_, are_current);
+    return ended ? report_roll_end(session_, roll_)
+                 : report_roll_stop(session_, roll_, members_, ended.error());
   }
 
  private:
@@ -519,92 +514,8 @@ class Roll {
     return Exit::ok;
   }
 
-  // -- Output
-
   void announce(const std::string& step, const std::string& if_interrupted = {}) {
-    const std::string name = roll_.text("node");
-    const std::span<const Json> nodes = roll_.items("result.nodes");
-    const Json* const node = find_named(nodes, name);
-    const auto number = node == nullptr ? 0 : node - nodes.data() + 1;
-    set_exit_message("\nthe roll has stopped at " + name + if_interrupted +
-                     "; to resume, run the roll again\n");
-    session_.info(printable("[" + std::to_string(number) + "/" + std::to_string(nodes.size()) +
-                            "] " + name + ": " + step));
-  }
-
-  int print_plan(const std::vector<Json>& steps) {
-    static const Schema schema{"RollStep",
-                               "node",
-                               "name",
-                               {{"NODE", "name", FieldType::text, 1000},
-                                {"COMMAND", "command", FieldType::text, 90},
-                                {"DRAIN", "drain", FieldType::text, 80}}};
-    if (session_.out().is_plain_table()) {
-      session_.out().list(schema, steps);
-      for (const std::string& line : losses_) session_.out().raw(line + "\n");
-    }
-    session_.show_plan({{"kind", "Plan"},
-                        {"dryRun", true},
-                        {"action", "cluster.roll"},
-                        {"target", "cluster"},
-                        {"summary", "would restart " + goakt::counted(steps.size(), "node")},
-                        {"detail", {{"nodes", steps}}}});
-    return Exit::ok;
-  }
-
-  void print_members() {
-    static const Schema schema{"RolledNode",
-                               "node",
-                               "name",
-                               {{"NODE", "name", FieldType::text, 1000},
-                                {"ROLL", "roll", FieldType::text, 95},
-                                {"STATE", "state", FieldType::state, 90},
-                                {"VERSION", "version", FieldType::text, 70},
-                                {"APP", "appVersion", FieldType::text, 80}}};
-    const bool is_current = read_members().has_value();
-    const std::span<const Json> rolled = roll_.items("result.nodes");
-    std::vector<Json> rows = members_;
-    for (const Json& node : rolled)
-      if (find_named(members_, node.text("name")) == nullptr)
-        rows.push_back({{"name", node.text("name")}, {"state", "absent"}});
-    std::ranges::sort(rows, {}, [](const Json& row) { return row.text("name"); });
-    for (Json& row : rows) {
-      const Json* const node = find_named(rolled, row.text("name"));
-      row.set("roll", node != nullptr ? node->text("roll") : "skipped");
-      if (!is_current) row.set("state", "unknown");
-    }
-    session_.out().list(schema, rows);
-    static_cast<void>(session_.out().flush());
-  }
-
-  int report_end() {
-    if (roll_.text("state") == "undone")
-      return session_.fail(Exit::rolled_back, "rolled-back",
-                           printable("the roll was rolled back: " + roll_.text("rejection")));
-    std::vector<std::string> untested;
-    for (const Json& kind : roll_.items("result.untested")) untested.push_back(kind.text());
-    if (roll_.items("result.tested").empty())
-      session_.info("nothing was tested, because no messages reached the new version");
-    else if (!untested.empty())
-      session_.info(printable("not tested, for lack of messages: " + joined_words(untested)));
-    if (roll_.text("state") == "paused")
-      session_.info("the roll pauses after " + cell_at(roll_, "node") +
-                    "; to continue, run it again");
-    return Exit::ok;
-  }
-
-  int report_stop(const CallFailure& failure) {
-    const std::string name = roll_.text("node");
-    std::string hint = !failure.hint.empty()                   ? failure.hint
-                       : find_named(members_, name) == nullptr ? "start " + name
-                                                               : "remove the cause";
-    if (failure.code != "rejected")
-      hint += "; then run the roll again, or abandon it with --cancel";
-    if (roll_.is_true("commandMayRun"))
-      hint += "; if the command has ended, also on the node's machine, add --take-over";
-    return session_.fail(failure.exit, failure.code,
-                         printable("the roll has stopped at " + name + ": " + failure.detail),
-                         printable(hint));
+    announce_roll_step(session_, roll_, step, if_interrupted);
   }
 
   Session& session_;
