@@ -59,8 +59,7 @@ void Memberlist::set_time(TimePoint now) {
 }
 
 bool Memberlist::has_gossip() const {
-  return running_ && (!membership_.queue().empty() || !broadcast_calls_.empty() ||
-                      context_.delegate.has_broadcasts());
+  return running_ && (!membership_.queue().empty() || !broadcast_calls_.empty());
 }
 
 std::optional<TimePoint> Memberlist::wakeup() const {

@@ -63,25 +63,11 @@ struct UserRequest {
   std::string bytes;
 };
 
-// An output of the Memberlist that delivers the application state of another member (see
-// Delegate::local_state). The state arrives when the two members exchange their member tables.
-struct RemoteState {
-  std::string bytes;
-  bool join = false;
-};
-
 // An output of the Memberlist that reports that it has closed a stream from another node, because
 // the data was invalid or carried the label of another cluster.
 struct StreamRejected {
   Endpoint from;
   std::string reason;
-};
-
-// An output of the Memberlist that reports that a member has acknowledged a direct ping.
-struct PingCompleted {
-  std::string name;
-  Duration round_trip{};
-  std::string payload;
 };
 
 // Why a stream has failed, as far as any code decides by it.
@@ -107,7 +93,7 @@ struct CallDone {
 };
 
 using Output = std::variant<SendPacket, OpenStream, WriteStream, CloseStream, MemberEvent, UserData,
-                            UserRequest, RemoteState, StreamRejected, PingCompleted, CallDone>;
+                            UserRequest, StreamRejected, CallDone>;
 using Outputs = std::vector<Output>;
 
 }  // namespace goakt::gossip

@@ -7,9 +7,6 @@ namespace goakt::gossip {
 
 namespace {
 
-// The type byte of a user message.
-constexpr std::size_t kUserHead = 1;
-
 std::size_t minus(std::size_t a, std::size_t b) {
   return a > b ? a - b : 0;
 }
@@ -58,17 +55,7 @@ std::vector<std::string> PacketSender::take_broadcasts(std::size_t budget) {
   const auto max_parts = kMaxParts - 1;
   const auto limit =
       retransmit_limit(context_.config.retransmit_multiplier, membership_.table().size());
-  auto parts = membership_.queue().take(kCompoundPart, budget, limit, max_parts);
-  std::size_t used = 0;
-  for (const auto& part : parts) used += kCompoundPart + part.size();
-  const auto left = minus(budget, used);
-  if (left > kCompoundPart + kUserHead && parts.size() < max_parts) {
-    for (auto& bytes : context_.delegate.broadcasts(kCompoundPart + kUserHead, left)) {
-      if (bytes.size() + kUserHead > kMaxPart || parts.size() == max_parts) break;
-      parts.push_back(std::string(1, static_cast<char>(Kind::user)).append(bytes));
-    }
-  }
-  return parts;
+  return membership_.queue().take(kCompoundPart, budget, limit, max_parts);
 }
 
 void PacketSender::gossip() {
@@ -76,7 +63,7 @@ void PacketSender::gossip() {
   const auto budget = minus(config.packet_size, kCompoundHead + label_overhead());
 
   // Avoids choosing members in vain.
-  if (membership_.queue().empty() && !context_.delegate.has_broadcasts()) return;
+  if (membership_.queue().empty()) return;
   const auto targets = membership_.table().choose(
       config.gossip_nodes, context_.random, [this, &config](const Member& member) {
         if (member.name == config.name) return false;

@@ -52,7 +52,6 @@ void Prober::start_probe(const Member& target) {
   probe_.emplace(Probe{});
   probe_->seq = context_.next_seq();
   probe_->target = target;
-  probe_->started = context_.now;
   probe_->deadline = context_.now + context_.health.scale(config.probe_interval);
   probe_->timer =
       context_.timers.at(context_.now + config.probe_timeout, [this] { send_indirect_pings(); });
@@ -133,9 +132,6 @@ void Prober::end_probe() {
 void Prober::on_ack(const Ack& message) {
   if (probe_ && probe_->seq == message.seq) {
     if (!probe_->send_failed) context_.health.apply(-1);
-    if (!probe_->indirect_sent)
-      context_.emit(PingCompleted{probe_->target.name, context_.now - probe_->started,
-                                  message.payload.bytes});
     return end_probe();
   }
   const auto found = relayed_pings_.find(message.seq);
@@ -159,9 +155,7 @@ Endpoint Prober::reply_address(const Blob& ip, std::uint16_t port, const Endpoin
 void Prober::on_ping(const Ping& message, const Endpoint& from) {
   if (!message.node.empty() && message.node != context_.config.name)
     return context_.counters.drop(DropReason::unwanted);
-  Ack ack{message.seq, {}};
-  if (auto payload = context_.delegate.ack_payload(); !payload.empty())
-    ack.payload = std::move(payload);
+  const Ack ack{message.seq, {}};
   packets_.send(reply_address(message.source_ip, message.source_port, from), encode(ack));
 }
 

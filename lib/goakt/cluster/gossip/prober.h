@@ -40,7 +40,6 @@ class Prober {
     // A copy from the start of the probe. If the member refutes in the meantime, the suspicion has
     // an outdated incarnation and is ignored.
     MemberInfo target;
-    TimePoint started{};
     TimePoint deadline{};
     PacketId packet = 0;
     bool indirect_sent = false;

@@ -12,27 +12,20 @@ constexpr std::string_view kRequestTag = "goaktd.request:";
 
 }  // namespace
 
-PushPull StreamSessions::local_state(bool join) {
-  auto state = membership_.local_state(join);
-  state.user_state = context_.delegate.local_state(join);
-  return state;
-}
-
 std::string StreamSessions::merge(const PushPull& remote) {
   if (auto merged = membership_.merge(remote); !merged) return merged.error().message();
-  if (!remote.user_state.empty()) context_.emit(RemoteState{remote.user_state, remote.join});
   return {};
 }
 
 void StreamSessions::push_pull(const Endpoint& with, bool join, Done done) {
   if (!join || !context_.config.checks_before_join) {
-    open(with, encode(local_state(join)), Kind::push_pull, std::move(done));
+    open(with, encode(membership_.local_state(join)), Kind::push_pull, std::move(done));
     return;
   }
   const auto on_checked = [this, with, done = std::move(done)](const std::string& error,
                                                                StreamFault fault) {
     if (!error.empty()) return done(error, fault);
-    open(with, encode(local_state(true)), Kind::push_pull, done);
+    open(with, encode(membership_.local_state(true)), Kind::push_pull, done);
   };
   open(with, encode(PushPull()), Kind::push_pull, on_checked).only_checks = true;
 }
@@ -194,7 +187,7 @@ void StreamSessions::serve(Session& session, StreamMessage message) {
     if (!checked && !context_.config.shows_members_to_refused)
       return write(id, encode(ErrorMessage{checked.error().message()}));
     // Like memberlist, responds before merging. The peer does not learn whether the merge succeeds.
-    write(id, encode(local_state(remote->join)));
+    write(id, encode(membership_.local_state(remote->join)));
     if (checked) merge(*remote);
   } else if (user != nullptr) {
     if (!user->bytes.empty()) context_.emit(UserData{std::move(user->bytes)});

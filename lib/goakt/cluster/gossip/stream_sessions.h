@@ -87,7 +87,6 @@ class StreamSessions {
   // Handles the response on an outbound stream. Returns an error, or an empty string.
   std::string take_response(const Session& session, StreamMessage message);
   void write(StreamId id, std::string message);
-  PushPull local_state(bool join);
   std::string merge(const PushPull& remote);
 
   Context& context_;

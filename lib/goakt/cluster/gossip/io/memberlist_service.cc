@@ -110,11 +110,6 @@ class MemberlistService::Impl final : private Delegate {
     if (const auto call = calls_.extract(done.call)) call.mapped()(done);
   }
 
-  // GoAkt's nodes exchange no application state and do not measure round trips.
-  void execute(const RemoteState&) {}
-
-  void execute(const PingCompleted&) {}
-
   void execute(const MemberEvent&) {}  // See report_change().
 
   const MemberlistServiceOptions options_;
