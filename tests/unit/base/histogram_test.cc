@@ -5,7 +5,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
-#include <vector>
+#include <cstdint>
 
 namespace goakt::histogram_test {
 namespace {
@@ -33,63 +33,22 @@ TEST_CASE("bucket ends grow by at most a thirty-second") {
 TEST_CASE("all values of an empty histogram are zero") {
   const Histogram histogram;
   CHECK(histogram.count() == 0);
-  CHECK(histogram.min() == 0);
-  CHECK(histogram.max() == 0);
+  CHECK(histogram.sum() == 0);
   CHECK(histogram.mean() == 0);
-  CHECK(histogram.percentile(50) == 0);
+  CHECK(histogram.at_most(1'000) == 0);
 }
 
-TEST_CASE("percentiles are at most a thirty-second above the exact ones") {
-  Rng rng(5);
+TEST_CASE("a histogram counts the values up to the end of a bound's bucket") {
   Histogram histogram;
-  std::vector<std::uint64_t> values;
-  for (int i = 0; i < 20'000; ++i) {
-    const auto value = rng() >> (30 + rng.below(30));
-    values.push_back(value);
-    histogram.record(value);
-  }
-  std::sort(values.begin(), values.end());
-  for (const double percent : {0.0, 1.0, 50.0, 90.0, 99.0, 99.9, 100.0}) {
-    CAPTURE(percent);
-    const auto rank = std::max<std::size_t>(
-        1, static_cast<std::size_t>(percent / 100 * static_cast<double>(values.size())));
-    const auto exact = values[rank - 1];
-    const auto found = histogram.percentile(percent);
-    CHECK(found >= exact);
-    CHECK(found <= exact + exact / 32 + 1);
-  }
-  CHECK(histogram.min() == values.front());
-  CHECK(histogram.max() == values.back());
-  CHECK(histogram.percentile(100) == values.back());
-  CHECK(histogram.percentile(1e9) == values.back());
-}
-
-TEST_CASE("a single value is every percentile") {
-  Histogram histogram;
-  histogram.record(1'000'003);
-  CHECK(histogram.percentile(0) == 1'000'003);
-  CHECK(histogram.percentile(50) == 1'000'003);
-  CHECK(histogram.mean() == 1'000'003);
-}
-
-TEST_CASE("merged histograms equal one with all values") {
-  Rng rng(6);
-  Histogram a;
-  Histogram b;
-  Histogram all;
-  for (int i = 0; i < 5'000; ++i) {
-    const auto value = rng.below(1'000'000);
-    (i % 3 == 0 ? a : b).record(value);
-    all.record(value);
-  }
-  a.merge(b);
-  a.merge(Histogram());
-  CHECK(a.count() == all.count());
-  CHECK(a.sum() == all.sum());
-  CHECK(a.min() == all.min());
-  CHECK(a.max() == all.max());
-  for (double percent = 0; percent <= 100; percent += 0.5)
-    REQUIRE(a.percentile(percent) == all.percentile(percent));
+  for (std::uint64_t value = 1; value <= 2'000; ++value) histogram.record(value);
+  CHECK(histogram.count() == 2'000);
+  CHECK(histogram.sum() == 2'001'000);
+  CHECK(histogram.mean() == 1'000.5);
+  CHECK(histogram.at_most(0) == 0);
+  CHECK(histogram.at_most(31) == 31);
+  // This bucket has the values from 992 to 1007.
+  CHECK(histogram.at_most(1'000) == 1'007);
+  CHECK(histogram.at_most(1'000'000) == 2'000);
 }
 
 }  // namespace

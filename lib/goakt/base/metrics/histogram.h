@@ -2,41 +2,32 @@
 
 #include "goakt/base/export.h"
 
-#include <algorithm>
 #include <array>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
-#include <limits>
 #include <numeric>
 
 namespace goakt {
 
-// A histogram of 64-bit values, for computing percentiles. It has a fixed size of 15 KB. Each value
-// below 32 has its own bucket. Above that, there are 32 buckets per power of two, so a percentile
-// is too high by at most 1/32. Not thread-safe: use one per thread and merge them.
+// A histogram of 64-bit values. It has a fixed size of 15 KB. Each value below 32 has its own
+// bucket. Above that, there are 32 buckets per power of two, so a bucket ends at most 1/32 above
+// its values. Not thread-safe.
 class GOAKT_INTERNAL_API Histogram {
  public:
   static constexpr std::size_t kBuckets = 60 * 32;
 
-  void record(std::uint64_t value) noexcept { add(bucket_of(value), 1, value, value, value); }
-
-  void merge(const Histogram& other) noexcept;
+  void record(std::uint64_t value) noexcept {
+    ++buckets_[bucket_of(value)];
+    ++count_;
+    sum_ += value;
+  }
 
   std::uint64_t count() const noexcept { return count_; }
 
   std::uint64_t sum() const noexcept { return sum_; }
 
   double mean() const noexcept;
-
-  // The exact minimum and maximum, or 0 if the histogram is empty.
-  std::uint64_t min() const noexcept { return count_ == 0 ? 0 : min_; }
-
-  std::uint64_t max() const noexcept { return max_; }
-
-  // Returns a value that `percent` percent of the values do not exceed, for example
-  // percentile(99.9). Returns 0 if the histogram is empty.
-  std::uint64_t percentile(double percent) const noexcept;
 
   // Returns the number of values up to `end`, including all of its bucket.
   std::uint64_t at_most(std::uint64_t end) const noexcept {
@@ -57,20 +48,9 @@ class GOAKT_INTERNAL_API Histogram {
   }
 
  private:
-  void add(std::size_t bucket, std::uint64_t count, std::uint64_t sum, std::uint64_t min,
-           std::uint64_t max) noexcept {
-    buckets_[bucket] += count;
-    count_ += count;
-    sum_ += sum;
-    min_ = std::min(min_, min);
-    max_ = std::max(max_, max);
-  }
-
   std::array<std::uint64_t, kBuckets> buckets_{};
   std::uint64_t count_ = 0;
   std::uint64_t sum_ = 0;
-  std::uint64_t min_ = std::numeric_limits<std::uint64_t>::max();
-  std::uint64_t max_ = 0;
 };
 
 }  // namespace goakt
