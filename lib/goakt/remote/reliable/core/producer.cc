@@ -251,13 +251,7 @@ std::vector<std::shared_ptr<const Producer::Item>> Producer::unconfirmed() const
 }
 
 Producer::Statistics Producer::statistics() const {
-  Statistics result{.workers = workers_.size(), .unconfirmed = unconfirmed_, .bytes = bytes_};
-  for (const auto& [address, worker] : workers_) {
-    if (worker.has_demand())
-      result.demand += static_cast<std::size_t>(worker.up_to - worker.last());
-    result.last_heard = std::max(result.last_heard.value_or(worker.heard_at), worker.heard_at);
-  }
-  return result;
+  return {.workers = workers_.size(), .unconfirmed = unconfirmed_, .bytes = bytes_};
 }
 
 }  // namespace goakt::reliable

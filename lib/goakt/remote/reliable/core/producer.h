@@ -67,10 +67,8 @@ class Producer {
 
   struct Statistics {
     std::size_t workers = 0;
-    std::size_t unconfirmed = 0;               // messages, including those in the pool
-    std::size_t bytes = 0;                     // of those
-    std::size_t demand = 0;                    // how many more messages the workers would accept
-    std::optional<TimePoint> last_heard = {};  // from any current worker
+    std::size_t unconfirmed = 0;  // messages, including those in the pool
+    std::size_t bytes = 0;        // of those
   };
 
   // `session` must differ for each producer that is ever created.
