@@ -245,10 +245,10 @@ Status System::start() {
                              nothing, Directive::resume);
   user = &make_guardian(*this, root, names::kUserGuardian, std::make_unique<Guardian>(), nothing,
                         Directive::escalate);
-  death_watch = &make_guardian(*this, system_guardian, names::kDeathWatch,
-                               std::make_unique<Guardian>(), nothing, Directive::escalate);
-  dead_letter_actor = &make_guardian(*this, system_guardian, names::kDeadLetter,
-                                     std::make_unique<Guardian>(), nothing, Directive::resume);
+  make_guardian(*this, system_guardian, names::kDeathWatch, std::make_unique<Guardian>(), nothing,
+                Directive::escalate);
+  make_guardian(*this, system_guardian, names::kDeadLetter, std::make_unique<Guardian>(), nothing,
+                Directive::resume);
   hooks.notify(&Feature::on_start);
   passivator.start();
   state.store(State::running, std::memory_order_release);

@@ -171,8 +171,6 @@ class System {
   Cell* user = nullptr;
   Cell* system_guardian = nullptr;
   Cell* no_sender = nullptr;
-  Cell* death_watch = nullptr;
-  Cell* dead_letter_actor = nullptr;
 
   // Adds a child to the system guardian, for Feature::on_start. Its failures are ignored. It runs
   // on the normal workers, so that it cannot delay supervision.
