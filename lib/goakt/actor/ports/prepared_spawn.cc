@@ -18,6 +18,15 @@ PreparedSpawn prepare_spawn(internal::ActorSpec spec, SpawnOptions defaults,
   return {std::move(spec), std::move(options)};
 }
 
+std::vector<Result<Pid>> spawn_prepared(ActorSystem& system, const std::vector<std::string>& names,
+                                        std::vector<PreparedSpawn> spawns) {
+  const auto make = [&](std::size_t number, SpawnOptions& options) {
+    options = std::move(spawns[number].options);
+    return std::move(spawns[number].spec);
+  };
+  return internal::spawn_from_specs(system, names, make, internal::Starts::independently);
+}
+
 Result<Pid> spawn_child_from_outside(const Pid& parent, std::string_view name,
                                      PreparedSpawn spawn) {
   return internal::spawn_child(parent, name, std::move(spawn.spec), std::move(spawn.options),

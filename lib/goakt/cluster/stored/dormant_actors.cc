@@ -175,12 +175,7 @@ Status StoredActors::restore_page(storage::StoredListing& listing) {
     names.push_back(row.name);
     prepared.push_back(*std::move(spawn));
   }
-  const auto make = [&](std::size_t number, SpawnOptions& options) {
-    options = std::move(prepared[number].options);
-    return std::move(prepared[number].spec);
-  };
-  const auto spawned =
-      internal::spawn_from_specs(*deps_.system, names, make, internal::Starts::independently);
+  const auto spawned = spawn_prepared(*deps_.system, names, std::move(prepared));
   for (std::size_t i = 0; i < spawned.size(); ++i)
     if (!spawned[i]) on_failed(names[i], spawned[i].error());
   return {};

@@ -255,12 +255,7 @@ RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
     arrival.make_child = child_maker(node.system, node.options.make_actor);
     add(moving.record(), std::make_shared<Arrival>(std::move(arrival)));
   }
-  const auto make = [&](std::size_t number, SpawnOptions& options) {
-    options = std::move(prepared[number].options);
-    return std::move(prepared[number].spec);
-  };
-  const auto spawned =
-      internal::spawn_from_specs(node.system, names, make, internal::Starts::independently);
+  const auto spawned = spawn_prepared(node.system, names, std::move(prepared));
   for (std::size_t i = 0; i < spawned.size(); ++i) {
     const auto arrival = expected.find(i);
     if (arrival == expected.end()) {
