@@ -166,6 +166,6 @@ def test_a_viewer_pages_through_grains_and_learns_what_is_missing(folder, page, 
         lists(page, ["bank.account/account-9"])
         page.driver.get(f"http://127.0.0.1:{port}/ui/#/stored?kind=bank.account&where.amount.gt=0")
         page.shows("A query requires the role operator")
-    with Node(folder / "plain", listen).ready():
+    with Node(folder / "plain", listen, "--state.engine=none").ready():
         page.click("Messages", TABS)
         shows(page, "This node has no database")

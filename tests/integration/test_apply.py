@@ -165,7 +165,7 @@ def test_apply_says_why_it_waits_and_ends_when_an_operator_stops_an_actor(folder
 def test_declarations_move_into_a_database_that_a_node_gets_later(folder):
     file = folder / "a.yaml"
     file.write_text("actors: [{name: a, kind: demo.echo, count: 2}]\n", encoding="utf-8")
-    with Node(folder, "--demo.kinds=true").ready() as node:
+    with Node(folder, "--demo.kinds=true", "--state.engine=none").ready() as node:
         node.ctl("apply", "-f", str(file))
         node.stop()
     for _ in range(2):

@@ -66,7 +66,7 @@ def test_signals_to_a_running_node(folder):
 
 
 def test_a_data_directory_that_cannot_be_written_prevents_only_the_bundle(folder):
-    with Node(folder, environment={"STATE_DIRECTORY": "/dev/null/state"}) as node:
+    with Node(folder, "--state.engine=none", environment={"STATE_DIRECTORY": "/dev/null/state"}) as node:
         node.ready()
         node.send(signal.SIGUSR2)
         assert "/dev/null/state" in node.said("debug bundle not written")[0]["error"]

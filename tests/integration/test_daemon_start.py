@@ -11,6 +11,8 @@ import pytest
 
 from support import build
 from support.actors import with_stuck_actor
+from support.admin import request
+from support.crashes import call_counter
 from support.node import Node, run_goaktd
 from support.waiting import DEADLINE, eventually
 
@@ -31,6 +33,37 @@ def test_two_nodes_cannot_share_a_data_directory(folder):
         first.stop()
     with Node(folder / "three", f"--data.dir={folder}/data") as third:
         third.ready()
+
+
+def test_a_service_keeps_its_spawned_actors_and_its_directory_to_itself(folder):
+    """The nodes have $STATE_DIRECTORY, and neither data.dir nor a database in their settings."""
+    with Node(folder, "--demo.kinds=true") as node:
+        node.ready().ctl("spawn", "kept", "--kind", "demo.echo")
+        for directory, refusal in ((f"{folder}/data", "is in use by another node"), ("/dev/null/state", "cannot be written")):
+            with Node(folder / "other", environment={"STATE_DIRECTORY": directory}) as other:
+                other.ends(73)
+            assert f'"{directory}" {refusal}' in other.stderr()
+    node.log_path.unlink()
+    with Node(folder, "--demo.kinds=true") as node:
+        node.ready()
+        eventually("the actor runs again", lambda: node.try_ctl("get", "kept").returncode == 0)
+
+
+def test_a_service_can_be_renamed_unless_it_has_durable_grains(folder):
+    plugin = f"--plugin={build.plugin('durable_plugin')}"
+    with Node(folder) as node:
+        node.said("goaktd ready")
+        node.stop()
+    node.log_path.unlink()
+    with Node(folder, plugin, "--system.name=shop") as node:
+        node.said("goaktd ready")
+        assert call_counter(node, "a", "Add", amount=1)[0] == 200
+        node.stop()
+    node.log_path.unlink()
+    with Node(folder, plugin, "--system.name=bank") as node:
+        node.ready()
+        eventually("the node is not ready", lambda: request(node, "GET", "/readyz")[0] == 503)
+        assert node.try_ctl("state", "reassign", "-y", "--jq", ".previousSystem").stdout == "shop\n"
 
 
 @pytest.mark.slow
@@ -71,10 +104,10 @@ def test_a_configured_port_in_use_is_refused(folder):
     assert "hint: set another address" in result.stderr
 
 
-def start_at_terminal(folder):
+def start_at_terminal(folder, state):
     """Starts goaktd without configuration on a terminal. Returns the process and its output."""
     ours, theirs = pty.openpty()
-    environment = {**os.environ, "RUNTIME_DIRECTORY": folder, "STATE_DIRECTORY": f"{folder}/state", "HOME": folder}
+    environment = {**os.environ, "RUNTIME_DIRECTORY": folder, "STATE_DIRECTORY": f"{folder}/{state}", "HOME": folder}
     process = subprocess.Popen([build.goaktd()], stderr=theirs, stdout=subprocess.DEVNULL, env=environment, cwd=folder)
     os.close(theirs)
     os.set_blocking(ours, False)
@@ -93,9 +126,9 @@ def test_a_default_address_in_use_gives_way(folder):
     os.chmod(folder, 0o700)
     nodes = []
     try:
-        first, _ = start_at_terminal(folder)
+        first, _ = start_at_terminal(folder, "first")
         nodes.append(first)
-        second, said = start_at_terminal(folder)
+        second, said = start_at_terminal(folder, "state")
         nodes.append(second)
         assert "the default address is in use by another node" in said
         assert f"data    {folder}/state" in said, "data folder"

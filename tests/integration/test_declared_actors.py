@@ -16,6 +16,7 @@ from support.postgres import Postgres
 from support.waiting import becomes, eventually, holds_for
 
 DEMO = "--demo.kinds=true"
+NO_DATABASE = "--state.engine=none"
 STOPS_ON_FAILURE = {"directives": [{"error": "*", "directive": "stop"}]}
 ONE = {"type": "google.protobuf.Int64Value", "message": "1"}
 GET = {"type": "google.protobuf.Empty", "message": {}}
@@ -104,7 +105,7 @@ def restart(folder, *flags):
 
 def test_a_single_node_follows_its_declarations_and_asks_before_a_loss(folder):
     tree = counter("g", count=3, children=[echo("pool")])
-    with Node(folder, DEMO) as node:
+    with Node(folder, DEMO, NO_DATABASE) as node:
         node.ready().ctl("spawn", "mine", "--kind", "demo.echo")
         node.ctl("spawn", "found", "--kind", "demo.echo")
         assert ("adopt", "found", False) in steps(diff(node, tree, echo("found")))
@@ -129,7 +130,7 @@ def test_a_single_node_follows_its_declarations_and_asks_before_a_loss(folder):
         assert steps(apply(node, {**other_child, "stash": True}, query="acceptLosses=true"))[0] == ("restart", "g-0", True)
         assert count_of(node, "g-0") == 0
         node.stop()
-    with restart(folder, DEMO) as node:
+    with restart(folder, DEMO, NO_DATABASE) as node:
         await_agreement(node.ready())
         assert actor(node, "g-1/pool") and not actor(node, "g-2")
 
@@ -218,6 +219,7 @@ def test_a_single_node_refuses_an_unknown_node_and_an_unknown_target(folder):
 def test_a_listed_actor_that_has_failed_returns_and_one_that_was_stopped_does_not(folder):
     flags = (
         DEMO,
+        NO_DATABASE,
         *listed({"name": "frail", "kind": "demo.crasher", "supervisor": STOPS_ON_FAILURE}, echo("child", parent="frail"), echo("unwanted")),
     )
     with Node(folder, *flags) as node:
@@ -235,7 +237,7 @@ def test_a_listed_actor_that_has_failed_returns_and_one_that_was_stopped_does_no
         check_says_healthy(node)
         assert steps(apply(node)) == [("start", "unwanted", False)]
         node.stop()
-    with restart(folder, DEMO) as node:
+    with restart(folder, DEMO, NO_DATABASE) as node:
         becomes(lambda: status(node.ready())["items"], [], "an entry that was removed is no longer declared")
         assert names(node) == []
 

@@ -112,11 +112,19 @@ def test_without_configuration_the_state_is_back_after_a_kill(folder):
     assert (folder / "data/state.db").exists()
 
 
-@pytest.mark.parametrize("flags", [(), ("--state.engine=sqlite",), ("--state.sqlite.path={}/data/state.db",), ("--data.dir={}/data",)])
-def test_a_node_without_durable_kinds_opens_a_database_only_on_request(folder, flags):
-    with running(Node(folder, *(flag.format(folder) for flag in flags))) as node:
-        assert (folder / "data/state.db").exists() == bool(flags)
-        assert ("goakt_state_up 1" in node.ctl("api", "GET", "/metrics")) == bool(flags)
+@pytest.mark.parametrize("flag", ["--state.engine=none", "--state.engine=sqlite", "--state.sqlite.path={}/data/state.db", "--data.dir={}/data"])
+def test_a_node_without_durable_kinds_opens_a_database_as_its_settings_say(folder, flag):
+    is_expected = flag != "--state.engine=none"
+    with running(Node(folder, flag.format(folder))) as node:
+        assert (folder / "data/state.db").exists() == is_expected
+        assert ("goakt_state_up 1" in node.ctl("api", "GET", "/metrics")) == is_expected
+
+
+def test_durable_kinds_and_state_init_are_refused_without_an_engine(folder):
+    for words in ([PLUGIN], [PLUGIN, "config", "check"], ["state", "init"]):
+        result = run_goaktd("--state.engine=none", f"--data.dir={folder}/data", *words)
+        assert result.returncode != 0 and 'is "none"' in result.stderr, result.stderr
+    assert not (folder / "data/state.db").exists()
 
 
 def test_a_restart_and_a_deactivation_keep_the_state(folder):

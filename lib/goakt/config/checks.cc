@@ -423,6 +423,8 @@ std::vector<Diagnostic> find_warnings(const Settings& settings) {
     checks.report(kStatePostgresSchema, "has no effect unless state.engine is \"postgres\"");
   if (!settings.get(kStatePostgresUrl).empty() && settings.get(kStateEngine) != "postgres")
     checks.report(kStatePostgresUrl, "has no effect unless state.engine is \"postgres\"");
+  if (!settings.get(kStateSqlitePath).empty() && settings.get(kStateEngine) == "none")
+    checks.report(kStateSqlitePath, "has no effect if state.engine is \"none\"");
   if (settings.get(kAdminListen).empty() && settings.get(kAdminSocket).empty())
     checks.report(kAdminListen,
                   "admin.listen and admin.socket are empty: goaktctl cannot reach this node");

@@ -1,6 +1,7 @@
 #include "goakt/config/data_directory.h"
 
 #include "goakt/config/node_keys.h"
+#include "goakt/config/topology.h"
 
 #include <filesystem>
 #include <unistd.h>
@@ -24,6 +25,16 @@ std::string data_directory(const Settings& settings) {
   return (std::filesystem::temp_directory_path() / ("goaktd-" + std::to_string(::geteuid())) /
           "state")
       .string();
+}
+
+bool shares_data_directory(const Settings& settings) {
+  return settings.get(kDataDir) == "auto" &&
+         Settings::process_environment("STATE_DIRECTORY").value_or("").empty();
+}
+
+bool has_private_database(const Settings& settings) {
+  return !shares_data_directory(settings) && !topology_of(settings).is_cluster &&
+         settings.get(kStateEngine) == "sqlite" && settings.get(kStateSqlitePath).empty();
 }
 
 }  // namespace goakt::config

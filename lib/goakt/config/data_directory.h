@@ -11,4 +11,11 @@ namespace goakt::config {
 // systemd, /var/lib/goaktd for root, or a directory in the user's home.
 GOAKT_INTERNAL_API std::string data_directory(const Settings& settings);
 
+// Returns true if neither data.dir nor $STATE_DIRECTORY names the directory. All programs of the
+// user then share it.
+GOAKT_INTERNAL_API bool shares_data_directory(const Settings& settings);
+
+// Returns true if the node is standalone, and its database is state.db in a directory of its own.
+GOAKT_INTERNAL_API bool has_private_database(const Settings& settings);
+
 }  // namespace goakt::config

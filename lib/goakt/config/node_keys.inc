@@ -407,10 +407,10 @@ GOAKT_KEY(kNatsTlsKey, "nats.tls.key", text, .form = Form::file, .reload = true,
 
 // [state]
 GOAKT_KEY(kStateEngine, "state.engine", text, .default_value = "sqlite",
-          .choices = "sqlite|postgres",
+          .choices = "sqlite|postgres|none",
           .doc = "database of the durable grains; postgres is the default if state.postgres.url is "
-                 "set; a node without durable kinds opens one only if this, a location or, "
-                 "outside a cluster, data.dir is set")
+                 "set; without durable kinds, only this, a location or a standalone node's own "
+                 "data.dir opens one")
 GOAKT_KEY(kStateSqlitePath, "state.sqlite.path", text, .form = Form::path,
           .doc = "SQLite file, which all members of a cluster must share; empty: state.db in "
                  "data.dir (not allowed in a cluster)")
@@ -623,8 +623,8 @@ GOAKT_KEY(kHttpClientMaxBody, "http-client.max-body", size, .default_value = "1M
 
 // [data]
 GOAKT_KEY(kDataDir, "data.dir", text, .default_value = "auto", .form = Form::path,
-          .doc = "directory for persistent data; auto: $STATE_DIRECTORY, /var/lib/goaktd for root, "
-                 "otherwise $XDG_STATE_HOME/goaktd")
+          .doc = "directory for persistent data; auto: $STATE_DIRECTORY, or else shared: "
+                 "/var/lib/goaktd for root, otherwise $XDG_STATE_HOME/goaktd")
 
 // [plugins]
 GOAKT_KEY(kPluginsDir, "plugins.dir", text, .default_value = "/usr/lib/goaktd/plugins",

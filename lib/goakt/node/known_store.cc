@@ -19,15 +19,10 @@ bool is_alone_on_sqlite(const config::Settings& settings) {
          !config::topology_of(settings).is_cluster;
 }
 
-// All programs of a user share this directory, and each may have a SQLite file of its own.
-bool shares_data_directory(const config::Settings& settings) {
-  return settings.get(config::kDataDir) == "auto" &&
-         !config::Settings::process_environment("STATE_DIRECTORY");
-}
-
 std::filesystem::path file_of_store_id(const config::Settings& settings) {
+  // Each of the programs that share a directory may have a SQLite file of its own.
   if (settings.get(config::kStateStoreId) == "any" ||
-      (shares_data_directory(settings) && is_alone_on_sqlite(settings)))
+      (config::shares_data_directory(settings) && is_alone_on_sqlite(settings)))
     return {};
   return config::data_directory(settings) + "/store-" + settings.get(config::kSystemName) + ".id";
 }
@@ -83,7 +78,7 @@ bool keeps_store_in_data_directory(const config::Settings& settings) {
   std::error_code ignored;
   const std::filesystem::path inside =
       std::filesystem::relative(path, config::data_directory(settings), ignored);
-  return !shares_data_directory(settings) && !inside.empty() && *inside.begin() != "..";
+  return !config::shares_data_directory(settings) && !inside.empty() && *inside.begin() != "..";
 }
 
 std::string describe_other_store(Uuid found, const std::string& known, const std::string& source) {

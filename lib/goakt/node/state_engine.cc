@@ -82,21 +82,44 @@ Result<std::unique_ptr<storage::Connection>> check_store(const storage::EngineOp
   return checked;
 }
 
+// The package starts its service before anybody has named the system, and that start claims the
+// store. The owner protects only durable grains, because all else is kept under the system's name.
+Status take_store_without_grains(const config::Settings& settings) {
+  storage::EngineOptions options = engine_options_of(settings);
+  options.creates_store = false;
+  GOAKT_TRY(const auto database,
+            check_store(options, settings, {}, std::make_shared<KnownStore>(settings)));
+  if (!database) return {};
+  const std::string& system = settings.get(config::kSystemName);
+  GOAKT_TRY(const std::string owner, database->owner());
+  if (owner.empty() || owner == system) return {};
+  GOAKT_TRY(const auto with_state, database->list_actors("", "", 1));
+  GOAKT_TRY(const auto without_state, database->list_empty_rows("", 1));
+  if (!with_state.empty() || !without_state.empty()) return {};
+  return database->reassign(system);
+}
+
+bool has_durable_kind(const Kinds& kinds) {
+  return std::ranges::any_of(kinds.all(),
+                             [](const Kind* kind) { return kind->durable.has_value(); });
+}
+
 }  // namespace
 
 bool needs_state_engine(const config::Settings& settings, const Kinds& kinds) {
-  // The programs of a user share the automatic directory, and would start each other's actors.
-  const bool keeps_actors_alone =
-      settings.get(config::kDataDir) != "auto" && !config::topology_of(settings).is_cluster;
-  return keeps_actors_alone || !config::is_auto(settings, config::kStateEngine) ||
+  if (settings.get(config::kStateEngine) == "none") return false;
+  // The programs that share a directory would start each other's actors.
+  return config::has_private_database(settings) ||
+         !config::is_auto(settings, config::kStateEngine) ||
          settings.get(config::kStateEngine) == "postgres" ||
-         !settings.get(config::kStateSqlitePath).empty() ||
-         std::ranges::any_of(kinds.all(),
-                             [](const Kind* kind) { return kind->durable.has_value(); });
+         !settings.get(config::kStateSqlitePath).empty() || has_durable_kind(kinds);
 }
 
 Status check_state_engine(const config::Settings& settings, const Kinds& kinds) {
   const std::string& engine = settings.get(config::kStateEngine);
+  if (engine == "none" && has_durable_kind(kinds))
+    return fail(ErrorCode::invalid_argument,
+                "state.engine: is \"none\", but durable kinds need a database");
   const bool is_private = engine == "sqlite" && settings.get(config::kStateSqlitePath).empty();
   if (!is_private || !config::topology_of(settings).is_cluster ||
       !needs_state_engine(settings, kinds))
@@ -114,12 +137,17 @@ Result<std::shared_ptr<storage::Engine>> open_state_engine(const config::Setting
                                                            std::shared_ptr<KnownStore> known,
                                                            storage::KnownCommits& marks,
                                                            const Logger& log) {
+  // The node reports a store that it cannot use when it connects.
+  if (config::has_private_database(settings))
+    static_cast<void>(take_store_without_grains(settings));
   storage::EngineOptions options = engine_options_of(settings);
   options.known_commits = &marks;
   return open_engine_with(options, settings, std::move(url), std::move(known), log);
 }
 
 Result<InitializedStore> initialize_store(const config::Settings& settings) {
+  if (settings.get(config::kStateEngine) == "none")
+    return fail(ErrorCode::state_unavailable, "state.engine: is \"none\", so there is no store");
   const auto known = std::make_shared<KnownStore>(settings);
   storage::EngineOptions options = engine_options_of(settings);
   options.creates_store = false;

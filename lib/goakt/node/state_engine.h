@@ -22,16 +22,17 @@ namespace goakt::node {
 class KnownStore;
 
 // Returns true if a kind is durable, if a setting names an engine or a database, or if the node is
-// standalone and a setting names its data.dir.
+// standalone in a data.dir of its own. Returns false if state.engine is "none".
 GOAKT_INTERNAL_API bool needs_state_engine(const config::Settings& settings, const Kinds& kinds);
 
-// Error: invalid_argument if the node needs an engine, and other members could not share it.
+// Error: invalid_argument if the node needs an engine, and has none or one that other members could
+// not share.
 [[nodiscard]] GOAKT_INTERNAL_API Status check_state_engine(const config::Settings& settings,
                                                            const Kinds& kinds);
 
 // Opens the engine. Opens the file of SQLite, but does not connect to PostgreSQL yet: `url` is
 // called for each connection, and `known` checks the store that it finds. `marks` must outlive it.
-// Error: state_unavailable.
+// A private database without durable grains passes to a renamed system. Error: state_unavailable.
 [[nodiscard]] Result<std::shared_ptr<storage::Engine>> open_state_engine(
     const config::Settings& settings, std::function<Result<std::string>()> url,
     std::shared_ptr<KnownStore> known, storage::KnownCommits& marks, const Logger& log = {});

@@ -1,5 +1,6 @@
 #include "goakt/server/daemon/data_directory.h"
 
+#include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
 
 #include <cerrno>
@@ -20,6 +21,11 @@ Status check_writable(const std::string& path, const std::filesystem::path& writ
   return fail(ErrorCode::internal, "data.dir: \"" + path + "\" cannot be written: " + why);
 }
 
+// Two nodes on one private database would both run its actors.
+bool requires_data_directory(const config::Settings& settings) {
+  return settings.get(config::kDataDir) != "auto" || config::has_private_database(settings);
+}
+
 }  // namespace
 
 Status prepare_data_directory(const std::string& path) {
@@ -37,8 +43,8 @@ bool DirectoryLock::try_lock() const {
 }
 
 Result<DirectoryLock> make_data_directory(const config::Settings& settings) {
-  const std::string& path = settings.get(config::kDataDir);
-  if (path == "auto") return DirectoryLock();
+  if (!requires_data_directory(settings)) return DirectoryLock();
+  const std::string path = config::data_directory(settings);
   GOAKT_CHECK(prepare_data_directory(path));
   DirectoryLock lock(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   // File systems without locks are accepted.
@@ -51,8 +57,8 @@ Result<DirectoryLock> make_data_directory(const config::Settings& settings) {
 }
 
 Status check_data_directory(const config::Settings& settings) {
-  const std::string& path = settings.get(config::kDataDir);
-  if (path == "auto") return {};
+  if (!requires_data_directory(settings)) return {};
+  const std::string path = config::data_directory(settings);
   // Missing directories would be created in the nearest parent that exists.
   std::error_code error;
   std::filesystem::path existing = std::filesystem::absolute(path, error);

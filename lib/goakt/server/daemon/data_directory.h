@@ -33,8 +33,9 @@ class DirectoryLock {
   int descriptor_ = -1;
 };
 
-// Prepares data.dir at the start of a node and locks it. Does nothing if it is "auto": that
-// directory is created when it is first used. Error: internal, also if another node uses it.
+// Prepares data.dir at the start of a node and locks it. Does nothing if it is "auto" and has no
+// private database: that directory is created when it is first used. Error: internal, also if
+// another node uses it.
 [[nodiscard]] Result<DirectoryLock> make_data_directory(const config::Settings& settings);
 // Checks whether make_data_directory() would succeed, without creating anything. Ignores locks, so
 // that the configuration of a running node is valid.

@@ -20,7 +20,7 @@ tl::expected<StateStore, ProblemDetails> connect_store(const operations::LocalNo
   if (client == nullptr || !client->options().engine)
     return problem(
         ProblemDetails(Problem::feature_disabled, "this node has no database for durable grains")
-            .with_hint("a node opens one if it has a durable kind or state.engine is set; "
+            .with_hint("a node opens one if it has a durable kind or state.engine names one; "
                        "choose such a node with --node"));
   auto connection = client->connect(system);
   if (const auto& admit = client->options().admit)
