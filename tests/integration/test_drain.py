@@ -111,7 +111,7 @@ def test_a_drain_moves_a_tree_with_its_state(folder):
         for listing in (("ls",), ("tree",), ("tree", "shop/stock")):
             assert "actor/shop/stock/north" in second.ctl(*listing, "-o", "name").split()
         assert "shop/stock/north" in second.ctl("api", "GET", "/v1/actors?prefix=shop/stock/n", "--jq", ".items[0].path")
-        assert "and stop its 2 children" in second.ctl("restart", "shop/stock", "--dry-run")
+        assert "and keep its 2 children" in second.ctl("restart", "shop/stock", "--dry-run")
 
         second.ctl("drain", ids[1], "--yes")
         assert "shop" not in actors(second)

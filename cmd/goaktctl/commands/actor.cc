@@ -464,7 +464,7 @@ std::vector<Command> actor_commands() {
       actor_spawn_command(),
       actor_stop_command(),
       with_names({.noun = "restart",
-                  .summary = "Restart actors; their children are stopped",
+                  .summary = "Restart actors; children they spawned stop",
                   .http = "POST /v1/actors/{name}/restart",
                   .examples = {"goaktctl restart order-7"}},
                  "/restart"),

@@ -23,7 +23,10 @@
 #include "goakt/server/common/query.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <optional>
+#include <set>
+#include <string_view>
 
 namespace goakt::admin {
 
@@ -175,8 +178,7 @@ tl::expected<Pid, ProblemDetails> find_user_actor(const Request& request,
 }
 
 // Returns for example "its 2 children" or "its 4 descendants", or nothing if it has none.
-std::string its_descendants(const Pid& pid) {
-  const std::vector<TreeMember> tree = inventory_of(pid);
+std::string its_descendants(const std::vector<TreeMember>& tree) {
   if (tree.size() <= 1) return {};
   if (tree.size() == 2) return "its child";
   // The last one is among the deepest.
@@ -185,14 +187,30 @@ std::string its_descendants(const Pid& pid) {
 }
 
 std::string and_descendants(const Pid& pid) {
-  const std::string descendants = its_descendants(pid);
+  const std::string descendants = its_descendants(inventory_of(pid));
   return descendants.empty() ? descendants : " and " + descendants;
 }
 
+// A restart spares the children that were spawned from outside, with all of their descendants.
+std::size_t count_stopped_by_restart(const std::vector<TreeMember>& tree) {
+  std::set<std::string_view> stopped;
+  for (std::size_t i = 1; i < tree.size(); ++i) {
+    const std::string_view path = tree[i].path;
+    const std::string_view parent = path.substr(0, path.rfind('/'));
+    if (parent == tree.front().path ? !tree[i].is_from_outside : stopped.contains(parent))
+      stopped.insert(path);
+  }
+  return stopped.size();
+}
+
 std::string effect_of_restart(const Pid& pid) {
-  const std::string descendants = its_descendants(pid);
+  const std::vector<TreeMember> tree = inventory_of(pid);
+  const std::string descendants = its_descendants(tree);
   if (descendants.empty()) return {};
-  return ", and stop " + descendants + " unless it has the option keep_on_restart";
+  const std::size_t stopped = count_stopped_by_restart(tree);
+  if (stopped == 0) return ", and keep " + descendants;
+  const std::string share = stopped + 1 == tree.size() ? "" : std::to_string(stopped) + " of ";
+  return ", and stop " + share + descendants + " unless it has the option keep_on_restart";
 }
 
 // Finds the actor of the request if it is registered but runs on no node.
