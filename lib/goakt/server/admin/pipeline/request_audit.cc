@@ -1,5 +1,7 @@
 #include "goakt/server/admin/pipeline/request_audit.h"
 
+#include "goakt/base/formats/json.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/formats/safe_text.h"
 #include "goakt/base/text.h"
 #include "goakt/node/telemetry/audit_log.h"
@@ -32,6 +34,21 @@ std::string audited_query(const Request& request) {
   return text;
 }
 
+// Returns the path of the actor that a spawn may have created, as one word, or else nothing. Only
+// its body has that name. The body of a request that was rejected may hold anything.
+std::string audited_spawn(const Request& request, int status) {
+  // A request can also fail before its body has been checked.
+  constexpr std::size_t kMaxPath = 4 << 10;
+  if (request.method != "POST" || request.route_path() != "/v1/actors" || status / 100 == 4)
+    return {};
+  const auto body = Json::parse(request.body);
+  if (!body) return {};
+  std::string path = body->text("name");
+  if (path.empty()) return {};
+  if (const std::string parent = body->text("parent"); !parent.empty()) path = parent + "/" + path;
+  return hint_word("actor", path.substr(0, kMaxPath));
+}
+
 }  // namespace
 
 RequestAudit::RequestAudit(const telemetry::AuditLog& log, std::atomic<std::uint64_t>& suppressed,
@@ -57,6 +74,8 @@ void RequestAudit::record_batch(std::span<const Batched> requests) const {
     std::ranges::replace(query, ' ', '+');
     text.append(text.empty() ? "" : "; ").append(request.method).append(" ").append(request.path);
     text.append(query.empty() ? "" : "?").append(query);
+    if (const std::string actor = audited_spawn(request, one.status); !actor.empty())
+      text.append(" ").append(actor);
     text.append(" ").append(std::to_string(one.status));
     if (text.size() < kLineBytes && &one != &requests.back()) continue;
     log_.log().info("batch", {{"requestId", request.request_id},
@@ -85,6 +104,7 @@ void RequestAudit::write(const Entry& entry, std::size_t max_text) const {
   const Request& request = entry.request;
   const auto cut = [max_text](std::string_view text) { return text.substr(0, max_text); };
   const std::string query = audited_query(request);
+  const std::string spawned = audited_spawn(request, entry.status);
   log_.log().info(
       "request",
       {{"requestId", cut(request.request_id)},
@@ -94,6 +114,7 @@ void RequestAudit::write(const Entry& entry, std::size_t max_text) const {
        {"method", cut(request.method)},
        {"path", cut(request.path)},
        {"query", cut(query)},
+       {"spawned", cut(spawned)},
        {"node", entry.node},
        {"toDc", request.target_datacenter},
        {"status", entry.status},
