@@ -59,7 +59,7 @@ def table(results: list[Result], by: str, rows: int) -> str:
 
 
 def comparison(before: list[Result], after: list[Result], by: str, rows: int) -> str:
-    """Has the worst ratios of each run, beside those of the other at the same size."""
+    """Returns the worst ratios of each of two runs, beside the same entries and sizes in the opposite run."""
     runs = [{(each.name, each.factor): "failed" if each.error else f"{each.ratio(by):.1f}" for each in run} for run in (before, after)]
     lines = []
     for title, run in (("the worst before", before), ("the worst after", after)):

@@ -19,7 +19,7 @@ from wide.results import Result
 from wide.scene import Failure, Scene
 from wide.sites import Site
 
-# A measurement is repeated so often, unless it has taken so many seconds with its preparations.
+# A measurement runs up to REPETITIONS times. No further run begins once its runs and their preparations have taken SECONDS.
 REPETITIONS, SECONDS = 9, 0.05
 WARM_UP_TARGETS = 4
 

@@ -50,7 +50,7 @@ class Site(contextlib.ExitStack):
         self.launch(name)
 
     def add_cluster(self, names: list[str], *flags: str) -> None:
-        """The seeds of a node are those before it, so that none waits for an absent one. The first gets the others afterwards."""
+        """A node's seeds are itself and the earlier nodes, so none waits for an absent one. In a restart, the first has all."""
         seeds = []
         for name in names:
             gossip, peers, remoting = free_ports(3)

@@ -19,7 +19,7 @@ from wide.sites import PATIENCE
 
 
 class Steps(Step):
-    """One after the other. The first one is what an entry measures."""
+    """Runs its parts in order. The first part is the one that an entry measures."""
 
     parts: tuple[Step, ...]
 
