@@ -37,7 +37,7 @@ def clocks(pids: list[int]) -> dict[int, float]:
 
 
 def cpu_of_children(site: Site) -> float:
-    """Returns the CPU seconds of the running nodes and servers, and of the child processes that have ended."""
+    """Returns the CPU seconds of the running nodes, and of the child processes that have ended."""
     ended = resource.getrusage(resource.RUSAGE_CHILDREN)
     running = [node.process.pid for node in site.nodes.values() if node.process.returncode is None]
     return ended.ru_utime + ended.ru_stime + sum(clocks(running).values())
