@@ -255,8 +255,9 @@ class GOAKT_API Pid {
   // Stops the actor and waits until it has ended. Do not call it inside an actor. Errors: as
   // stop(), request_timeout, and that of post_stop.
   Status stop_blocking(Timespan timeout = std::chrono::minutes(5)) const;
-  // Stops the actor and starts it again with the same handle. Its children are stopped. Waits until
-  // it has started. Do not call it inside an actor. Errors: dead, request_timeout, init_failure.
+  // Stops the actor and starts it again with the same handle. The children that it has spawned are
+  // stopped. Waits until it has started. Do not call it inside an actor. Errors: dead,
+  // request_timeout, init_failure.
   Status restart_blocking(Timespan timeout = std::chrono::minutes(1)) const;
   // As restart_blocking(), but returns at once.
   Status restart() const;
