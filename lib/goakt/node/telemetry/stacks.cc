@@ -76,7 +76,8 @@ bool capture_stack(pid_t thread, int signal) {
     return false;
   }
   // A signal handler must not lock the mutex of a Completion.
-  PollLoop poll(std::chrono::milliseconds(1), std::chrono::milliseconds(200));
+  PollLoop poll(Backoff{std::chrono::microseconds(20), std::chrono::milliseconds(1)},
+                std::chrono::milliseconds(200));
   while (c.phase.load() != Phase::done)
     if (!poll.pause()) break;
   Phase expected = Phase::requested;
