@@ -1,6 +1,8 @@
 #include "requests/event_cursors.h"
 
 #include <algorithm>
+#include <cstddef>
+#include <utility>
 
 namespace goaktctl {
 
@@ -17,10 +19,13 @@ std::vector<Json> EventCursors::take(const NodeResponses& responses) {
       events.emplace_back(item).set(node_member_, node->first);
   }
   // Gaps have no time. They come first.
-  std::stable_sort(events.begin(), events.end(), [this](const Json& a, const Json& b) {
-    return a.text(time_member_) < b.text(time_member_);
-  });
-  return events;
+  std::vector<std::pair<std::string, std::size_t>> order;
+  for (const Json& event : events) order.emplace_back(event.text(time_member_), order.size());
+  std::ranges::sort(order);
+  std::vector<Json> sorted;
+  sorted.reserve(events.size());
+  for (const auto& [time, place] : order) sorted.push_back(std::move(events[place]));
+  return sorted;
 }
 
 std::string EventCursors::text() const {

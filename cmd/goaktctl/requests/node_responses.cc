@@ -37,16 +37,16 @@ std::string line_about(const std::string& node, const std::string& code,
 
 }  // namespace
 
-NodeResponses NodeResponses::of(const Json& response, About about) {
+NodeResponses NodeResponses::of(Json response, About about) {
   NodeResponses all;
-  for (const Json& item : response.items("items")) {
+  if (response.find("items") == nullptr) return all;
+  for (Json& item : response["items"].items()) {
     const std::string node = item.text("node");
-    if (const Json* document = item.find("document")) {
-      Json copy = *document;
-      set_node(copy, node);
-      if (copy.find("items"))
-        for (Json& each : copy["items"].items()) set_node(each, node);
-      all.documents.push_back(std::move(copy));
+    if (item.find("document") != nullptr) {
+      Json& document = all.documents.emplace_back(std::move(item["document"]));
+      set_node(document, node);
+      if (document.find("items"))
+        for (Json& each : document["items"].items()) set_node(each, node);
       continue;
     }
     const Json* problem = item.find("problem");

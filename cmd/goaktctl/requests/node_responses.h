@@ -37,7 +37,7 @@ struct NodeResponses {
   // not a failure, and neither are failed members if the request is about actors.
   int exit = 0;
 
-  static NodeResponses of(const Json& response, About about = About::actors);
+  static NodeResponses of(Json response, About about = About::actors);
 
   // The items of all lists.
   std::vector<Json> items() const;

@@ -35,7 +35,8 @@ tl::expected<NodeResponses, goakt::admin::CallFailure> try_nodes(
   auto response = Session::parse(session.client().get(query.add("nodes", ids).target()));
   if (!response) return tl::unexpected(std::move(response).error());
   // A member that the user has named is always missed.
-  NodeResponses responses = NodeResponses::of(*response, ids == "all" ? about : About::nodes);
+  NodeResponses responses =
+      NodeResponses::of(*std::move(response), ids == "all" ? about : About::nodes);
   if (!responses.problem) {
     for (const NodeResponses::Missing& one : responses.missing)
       session.out().add_missing(one.node, one.code);

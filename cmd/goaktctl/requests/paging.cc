@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <iterator>
 #include <unordered_set>
 #include <utility>
 
@@ -46,12 +47,12 @@ class PageFetcher {
     Query query = query_;
     query.add("limit", std::min(page_size_, limit_ - count_))
         .add(is_feed_ ? "after" : "page", page.token);
-    const auto responses = send(std::move(query), page.nodes, exit);
+    auto responses = send(std::move(query), page.nodes, exit);
     if (!responses) return std::nullopt;
     std::vector<Json> items;
-    for (const Json& response : *responses) {
-      const auto own = response.items("items");
-      items.insert(items.end(), own.begin(), own.end());
+    for (Json& response : *responses) {
+      if (response.find("items") != nullptr)
+        std::ranges::move(response["items"].items(), std::back_inserter(items));
       if (page.token.empty()) approximate_total_ += response.count("approxTotal").value_or(0);
       const bool has_ended = is_feed_ && !response.is_true("hasMore");
       if (auto token = response.text("next"); !token.empty() && !has_ended)
@@ -126,7 +127,9 @@ class PageFetcher {
     if (nodes.empty()) {
       auto response = session_.get(query.target(), exit);
       if (!response) return std::nullopt;
-      return std::vector<Json>{*std::move(response)};
+      std::vector<Json> responses;  // A list in braces would copy the page.
+      responses.push_back(*std::move(response));
+      return responses;
     }
     auto responses = get_from_nodes(session_, std::move(query), nodes, exit);
     if (!responses) return std::nullopt;
