@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <iterator>
 #include <utility>
 
 namespace goakt::cluster {
@@ -182,16 +183,17 @@ std::vector<PlacementRules::Difference> PlacementRules::changes_since(
     const PlacementRules& before) const {
   std::vector<Difference> found;
   for_each_rule_table([&](auto table, const auto&, const std::string& scope) {
-    for (const auto& [name, rule] : before.*table)
-      if (!(this->*table).contains(name)) found.push_back({scope + name, rule_text(rule), ""});
-    for (const auto& [name, rule] : this->*table) {
-      const auto old = (before.*table).find(name);
-      if (old == (before.*table).end())
-        found.push_back({scope + name, "", rule_text(rule)});
-      else if (old->second != rule)
-        found.push_back(
-            {scope + name, rule_text(old->second), rule_text_beside(rule, old->second)});
-    }
+    std::vector<Difference> set;  // They follow the removed ones.
+    const auto note = [&](const std::string& name, const auto* old, const auto* rule) {
+      if (rule == nullptr)
+        found.push_back({scope + name, rule_text(*old), ""});
+      else if (old == nullptr)
+        set.push_back({scope + name, "", rule_text(*rule)});
+      else if (*old != *rule)
+        set.push_back({scope + name, rule_text(*old), rule_text_beside(*rule, *old)});
+    };
+    (this->*table).for_each_change(before.*table, note);
+    std::ranges::move(set, std::back_inserter(found));
   });
   return found;
 }

@@ -27,6 +27,11 @@ class GOAKT_INTERNAL_API CurrentRules {
   // Returns the rules of Records::cached(). Never null.
   std::shared_ptr<const PlacementRules> cached() const { return decoded_->rules.get(); }
 
+  // Decodes only the rules in which the snapshot differs from the cached ones.
+  PlacementRules in(const records::Snapshot& snapshot) const {
+    return decoded_->rules_in(snapshot);
+  }
+
   // Blocks. Errors: those of Records::fetch().
   [[nodiscard]] Result<PlacementRules> read();
   // As read(), for the coroutines of a strand.

@@ -261,7 +261,7 @@ OrProblem<SubmittedDocument> read_submission(const Request& request, const Route
   if (!hosts) return problem(hosts.error());
   DeclarationsContext context{node.kinds(), source, declarations::declarations_in(*snapshot)};
   context.is_clustered = node.registry() != nullptr;
-  context.rules.current.follow({}, *snapshot);
+  context.rules.current = rules_in(*snapshot, node);
   context.rules.hosts = *std::move(hosts);
   context.rules.types = types.get();
   context.rules.now = SystemClock::instance().wall();
@@ -303,7 +303,7 @@ Prepared put_declarations(const Request& request, const Router& here,
                         [fill, &node, &events] { return commit_document(node, events, fill); }};
   if (!request.dry_run) return planned;
   records::Transaction transaction(node.records().cached());
-  DocumentChange change(transaction);
+  DocumentChange change(transaction, node);
   OrProblem<Json> detail = fill(change);
   if (!detail) return problem(std::move(detail).error());
   planned.summary = "would change " + counted(detail->items("actors").size(), "actor") + ", " +
@@ -332,8 +332,7 @@ HandlerResult get_declarations(const Request& request, const operations::LocalNo
   const records::Snapshot snapshot = recent_records(node);
   declarations::Declarations actors = declarations::declarations_in(snapshot);
   std::erase_if(actors, [&](const auto& entry) { return entry.second.source != source; });
-  cluster::PlacementRules all;
-  all.follow({}, snapshot);
+  const cluster::PlacementRules all = rules_in(snapshot, node);
   cluster::PlacementRules own;
   bool has_rules = false;
   cluster::for_each_rule_table([&](auto table, const auto&, const std::string& scope) {

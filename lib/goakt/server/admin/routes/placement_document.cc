@@ -2,6 +2,7 @@
 
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/formats/counted.h"
+#include "goakt/cluster/placement/io/placed_grain.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/telemetry/event_log.h"
@@ -11,6 +12,7 @@
 #include "goakt/server/admin/routes/routes.h"
 #include "goakt/server/common/query.h"
 
+#include <algorithm>
 #include <functional>
 #include <utility>
 
@@ -45,13 +47,22 @@ tl::unexpected<ProblemDetails> stale_document(std::uint64_t given, std::uint64_t
                  "run goaktctl placement get -o yaml, and make your changes again");
 }
 
+// Only such a pin is checked against its actor, and finding the actors lists the whole registry.
+bool has_new_pin(const Json& document, const PlacementRules& current) {
+  const Json* const pins = document.find("pins");
+  return pins != nullptr && std::ranges::any_of(pins->members(), [&](const Json::Member& pin) {
+           const auto grain = cluster::grain_of_target(pin.key);
+           return current.pin_of(grain ? grain->text() : pin.key) != pin.value.text();
+         });
+}
+
 Result<RulesContext> collect_rules_context(const Json& document,
                                            operations::Maintenance& maintenance) {
   const cluster::PlacementService& placement = maintenance.placement();
   RulesContext context;
   GOAKT_TRY(context.current, maintenance.rules().read());
   GOAKT_TRY(context.hosts, coro::block_on([&] { return placement.query_members(); }));
-  if (const Json* const pins = document.find("pins"); pins != nullptr && !pins->members().empty()) {
+  if (has_new_pin(document, context.current)) {
     GOAKT_TRY(context.actors, coro::block_on([&] { return placement.find_actors(); }));
   }
   return context;
@@ -98,9 +109,15 @@ Prepared put_rules_document(const operations::LocalNode& node, const schema::Cur
 
 }  // namespace
 
-DocumentChange::DocumentChange(records::Transaction& changed) : transaction(changed) {
-  rules.follow({}, transaction.base());
+PlacementRules rules_in(const records::Snapshot& snapshot, const operations::LocalNode& node) {
+  if (node.registry() != nullptr) return node.registry()->maintenance.rules().in(snapshot);
+  PlacementRules rules;
+  rules.follow({}, snapshot);
+  return rules;
 }
+
+DocumentChange::DocumentChange(records::Transaction& changed, const operations::LocalNode& node)
+    : transaction(changed), rules(rules_in(changed.base(), node)) {}
 
 void DocumentChange::set_rules(const PlacementRules& wanted) {
   PlacementRules after = rules;
@@ -116,7 +133,7 @@ HandlerResult commit_document(const operations::LocalNode& node, telemetry::Even
   OrProblem<Json> response = Json();
   RuleDifferences differences;
   const records::Records::Change attempt = [&](records::Transaction& transaction) {
-    DocumentChange change(transaction);
+    DocumentChange change(transaction, node);
     response = fill(change);
     differences = std::move(change.differences);
     if (!response) transaction = records::Transaction(transaction.base());

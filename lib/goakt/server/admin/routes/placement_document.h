@@ -12,10 +12,13 @@
 // What the documents of placement rules and of declarations have in common.
 namespace goakt::admin {
 
+cluster::PlacementRules rules_in(const records::Snapshot& snapshot,
+                                 const operations::LocalNode& node);
+
 // All that one document changes. It takes effect whole or not at all.
 class DocumentChange {
  public:
-  explicit DocumentChange(records::Transaction& changed);
+  DocumentChange(records::Transaction& changed, const operations::LocalNode& node);
 
   records::Transaction& transaction;
   cluster::PlacementRules rules;
