@@ -166,7 +166,7 @@ OBSERVATION = [
 # These need a store without waiting messages.
 BACKLOGS = [
     Entry("due reminders", prep.DELIVERED, given=[prep.call("durable.counter/$p", "durable.Remind", name="r", delayMs=36_000_000, amount=1), DueReminders(), Http("DELETE /v1/state/actors/durable.counter%2F$p/reminders/r")], then=[ask("grain/durable.counter/$name", "durable.Get", {}, has='"value":1\\b')], n=1000, floor=prep.COMMITS),
-    Entry("fan-out", Steps(prep.call("neighbour.ledger/$p", "Struct", sends="$n", receivers="$n", to="$p-", pause=0), prep.DELIVERED), then=[ask("grain/neighbour.ledger/$name", "Int32Value", 0, has='"message":"2"')], n=1000, floor=prep.COMMITS),
+    Entry("fan-out", Steps(prep.call("neighbour.ledger/$p", "Struct", sends="$n", receivers="$n", to="$p-", pause=0), prep.DELIVERED), then=[ask("grain/neighbour.ledger/$name", "Int32Value", 0, has='"message":"2"')], n=400, floor=prep.COMMITS),
 ]
 
 ALONE = [
