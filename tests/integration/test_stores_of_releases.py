@@ -99,7 +99,7 @@ def check_rules(node, release):
 
     nightly = found["schedules"]["nightly"]
     assert (nightly["target"], nightly["cron"], nightly["zone"]) == ("sum", "0 0 3 * * *", "Europe/Berlin")
-    node.ctl("spawn", "sum", "--kind", "demo.counter")
+    node.ctl("spawn", "sum", "--kind", "demo.counter", "--if-absent")
     eventually("the other schedule runs", lambda: int(json.loads(node.ctl("ask", "sum", "--int", "0"))) > 0)
 
     if release != "3.0.0":
@@ -107,17 +107,27 @@ def check_rules(node, release):
         assert "cancelled the roll at n2" in node.ctl("cluster", "roll", "--cancel", "-y")
 
 
+def check_actors(node):
+    becomes(lambda: {name: int(node.ctl("ask", name, "--int", "0", "--jq", ".message")) for name in stores.ACTORS}, stores.ACTORS)
+    assert [(each["source"], each["actors"]) for each in items(node, "/v1/declarations")] == [("shop", 1)]
+
+
 @pytest.mark.parametrize("engine", ["sqlite", "postgres"])
 @pytest.mark.parametrize("release", stores.RELEASES)
 def test_a_database_opens_whole(folder, release, engine):
     stores.restore_data_directory(release, engine, folder / "0")
     with stores.database_of(release, engine, folder) as database, running_node(folder, *stores.plugin_flags(release), *database) as node:
+        if stores.major(release) >= 4:
+            eventually("the store is a copy, because it knows its former place", lambda: "state-copy" in node.try_ctl("cluster", "check").stdout)
+            node.ctl("state", "reassign", "-y")
         eventually("the store is open", lambda: request(node, "GET", "/readyz")[0] == 200)
         check_counters(node)
         if stores.major(release) >= 2:
             check_features_of_2(node)
         if stores.major(release) >= 3:
             check_rules(node, release)
+        if stores.major(release) >= 4:
+            check_actors(node)
         lasting = {"durable.counter/yearly": "new-year", "sum/main": ".position"} if stores.major(release) >= 2 else {}
         becomes(lambda: {each["to"]: each.get("reminder") for each in items(node, "/v1/state/messages")}, lasting, "all other work is done")
 

@@ -87,6 +87,15 @@ def write_rules(node: Node, release: str, cluster: Cluster) -> None:
     node.ctl("schedule", "create", "sum", "--ref", "nightly", "--cron", "0 0 3 * * *", "--zone", "Europe/Berlin", "--int", "0")
 
 
+def write_actors(node: Node) -> None:
+    """Leaves a spawned actor with a child, and a declared one, each with its snapshot."""
+    node.ctl("spawn", "kept", "--kind", "demo.counter")
+    node.ctl("spawn", "inner", "--kind", "demo.counter", "--parent", "kept")
+    node.ctl("apply", "-f", "-", "--source", "shop", "-y", stdin="actors: [{name: till, kind: demo.counter}]")
+    for name, amount in stores.ACTORS.items():
+        node.ctl("ask", name, "--int", str(amount))
+
+
 def write(release: str, folder: pathlib.Path, database: list[str]) -> None:
     durable = [*stores.plugin_flags(release), *database, f"--state.key-retention={100 * 8766}h"]
     cluster = Cluster(folder, 2, "--remoting.insecure=true", "--demo.kinds=true", *(durable if database else ()))
@@ -95,6 +104,8 @@ def write(release: str, folder: pathlib.Path, database: list[str]) -> None:
     with cluster.start(0, *(["--node.name=n1"] if stores.major(release) >= 2 else [])).ready() as node:
         if stores.major(release) >= 3:
             write_rules(node, release, cluster)
+        if database and stores.major(release) >= 4:
+            write_actors(node)
         if database:
             write_counters(node, release)
         if database and stores.major(release) >= 2:

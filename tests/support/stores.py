@@ -10,6 +10,8 @@ STORES = build.SOURCE / "tests/stores"
 RELEASES = sorted(path.parent.name for path in STORES.glob("*/sqlite.sql"))
 # It was a valid name of an actor in 1.2.0, but KIND/NAME is too long for a grain.
 TOO_LONG = "durable.counter/" + 240 * "n"
+# The sums of the actors that are stored since 4.0.
+ACTORS = {"kept": 7, "kept/inner": 8, "till": 9}
 
 
 def major(release):
