@@ -13,6 +13,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace goakt::admin {
 
@@ -38,6 +39,8 @@ std::shared_ptr<const Supervisor> read_supervisor(const std::string& text, Field
   if (retries)
     supervisor->retry(static_cast<std::uint32_t>(*retries),
                       std::chrono::milliseconds(window.value_or(60'000)));
+  // They are added last, because the rule for all other errors removes those before it.
+  std::vector<std::pair<std::string, Directive>> exceptions;
   for (const std::string& entry : fields.raws("directives").value_or(std::vector<std::string>())) {
     const auto rule = Json::parse(entry);
     if (!rule || !rule->is_object()) {
@@ -57,8 +60,9 @@ std::shared_ptr<const Supervisor> read_supervisor(const std::string& text, Field
     if (error == "*")
       supervisor->any_error(directive);
     else
-      supervisor->directive(error, directive);
+      exceptions.emplace_back(error, directive);
   }
+  for (const auto& [error, directive] : exceptions) supervisor->directive(error, directive);
   for (const FieldError& wrong : fields.finish())
     enclosing.add_error("supervisor" + wrong.pointer, wrong.detail);
   return supervisor;
