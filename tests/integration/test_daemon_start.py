@@ -49,15 +49,21 @@ def test_a_service_keeps_its_spawned_actors_and_its_directory_to_itself(folder):
         eventually("the actor runs again", lambda: node.try_ctl("get", "kept").returncode == 0)
 
 
-def test_a_service_can_be_renamed_unless_it_has_durable_grains(folder):
+@pytest.mark.parametrize("kept", ["grain", "actor", "declaration"])
+def test_a_service_can_be_renamed_until_it_has_stored_something(folder, kept):
     plugin = f"--plugin={build.plugin('durable_plugin')}"
     with Node(folder) as node:
         node.said("goaktd ready")
         node.stop()
     node.log_path.unlink()
-    with Node(folder, plugin, "--system.name=shop") as node:
+    with Node(folder, plugin, "--demo.kinds=true", "--system.name=shop") as node:
         node.said("goaktd ready")
-        assert call_counter(node, "a", "Add", amount=1)[0] == 200
+        if kept == "grain":
+            assert call_counter(node, "a", "Add", amount=1)[0] == 200
+        elif kept == "actor":
+            node.ctl("spawn", "till", "--kind", "demo.counter")
+        else:
+            node.ctl("apply", "-f", "-", "--source", "shop", "-y", stdin="actors: [{name: till, kind: demo.counter, count: 0}]")
         node.stop()
     node.log_path.unlink()
     with Node(folder, plugin, "--system.name=bank") as node:

@@ -83,8 +83,8 @@ Result<std::unique_ptr<storage::Connection>> check_store(const storage::EngineOp
 }
 
 // The package starts its service before anybody has named the system, and that start claims the
-// store. The owner protects only durable grains, because all else is kept under the system's name.
-Status take_store_without_grains(const config::Settings& settings) {
+// store. Once it holds anything, a mistyped name must be refused instead of finding nothing.
+Status take_unused_store(const config::Settings& settings) {
   storage::EngineOptions options = engine_options_of(settings);
   options.creates_store = false;
   GOAKT_TRY(const auto database,
@@ -93,10 +93,12 @@ Status take_store_without_grains(const config::Settings& settings) {
   const std::string& system = settings.get(config::kSystemName);
   GOAKT_TRY(const std::string owner, database->owner());
   if (owner.empty() || owner == system) return {};
-  GOAKT_TRY(const auto with_state, database->list_actors("", "", 1));
-  GOAKT_TRY(const auto without_state, database->list_empty_rows("", 1));
-  if (!with_state.empty() || !without_state.empty()) return {};
-  return database->reassign(system);
+  GOAKT_TRY(const storage::StoreStatus held, database->status());
+  GOAKT_TRY(const storage::RecordPage records, database->read_records(owner, {}));
+  const bool is_used = !records.rows.empty() ||
+                       std::max({held.actors, held.empty_rows, held.messages, held.reminders,
+                                 held.activities, held.last_event, held.stored_actors}) > 0;
+  return is_used ? Status() : database->reassign(system);
 }
 
 bool has_durable_kind(const Kinds& kinds) {
@@ -138,8 +140,7 @@ Result<std::shared_ptr<storage::Engine>> open_state_engine(const config::Setting
                                                            storage::KnownCommits& marks,
                                                            const Logger& log) {
   // The node reports a store that it cannot use when it connects.
-  if (config::has_private_database(settings))
-    static_cast<void>(take_store_without_grains(settings));
+  if (config::has_private_database(settings)) static_cast<void>(take_unused_store(settings));
   storage::EngineOptions options = engine_options_of(settings);
   options.known_commits = &marks;
   return open_engine_with(options, settings, std::move(url), std::move(known), log);

@@ -32,7 +32,7 @@ GOAKT_INTERNAL_API bool needs_state_engine(const config::Settings& settings, con
 
 // Opens the engine. Opens the file of SQLite, but does not connect to PostgreSQL yet: `url` is
 // called for each connection, and `known` checks the store that it finds. `marks` must outlive it.
-// A private database without durable grains passes to a renamed system. Error: state_unavailable.
+// A private database that holds nothing yet passes to a renamed system. Error: state_unavailable.
 [[nodiscard]] Result<std::shared_ptr<storage::Engine>> open_state_engine(
     const config::Settings& settings, std::function<Result<std::string>()> url,
     std::shared_ptr<KnownStore> known, storage::KnownCommits& marks, const Logger& log = {});
