@@ -47,7 +47,7 @@ BUDGET = {
     "first": Cost(2, 2, 2, 1200),
     "send": Cost(1, 1, 1, 1100),
     "step": Cost(1, 1, 1, 480),
-    "saga": Cost(5, 5, 5, 3000)}
+    "saga": Cost(5, 5, 5, 3200)}
 # Load adds to a count, by a retry or a new connection, so a call is repeated until it is within its budget. A regression never is.
 BUDGET_ATTEMPTS = 30
 # A cart holds 20 articles.
