@@ -26,6 +26,7 @@ import os
 import pathlib
 import random
 import resource
+import resource
 import statistics
 import sys
 import time
@@ -321,6 +322,8 @@ def main():
     add("--plot", metavar="FILE", type=pathlib.Path, nargs="?", const=PLOT, help="draws the loads (default: docs/images/work-balance.svg)")
     options = parser.parse_args()
     build.folder = options.build.resolve()
+    # An overload needs a connection for each call that waits.
+    resource.setrlimit(resource.RLIMIT_NOFILE, [resource.getrlimit(resource.RLIMIT_NOFILE)[1]] * 2)
     loads, has_missed = {}, False
     for case in options.only or (FAIRNESS if options.quick else [*CASES, *FAIRNESS, "pekko"]):
         with contextlib.ExitStack() as stack:
