@@ -207,7 +207,7 @@ TEST_CASE("a member that gets a fence but no gossip of the failure tells gossip 
   CHECK(members.declared_dead.empty());
 }
 
-TEST_CASE("gossip is told of a fenced member only when that has been silent for five seconds") {
+TEST_CASE("a fenced member is reported to gossip only after five seconds of silence") {
   Members members(3);
   members[0].close();
   members.killed = {0};
@@ -218,6 +218,23 @@ TEST_CASE("gossip is told of a fenced member only when that has been silent for 
   members.declared_dead.clear();
   members.run_for(1s);
   CHECK(members.declared_dead.empty());
+  CHECK(members.run_for(3s) == "laa");
+  CHECK(members.declared_dead == std::set<std::size_t>{0});
+}
+
+TEST_CASE("a fenced member is reported to gossip even if its last heartbeat arrives late") {
+  Members members(3);
+  const TimePoint before_crash = members.now();
+  members[0].close();
+  members.killed = {0};
+  members.cut({0}, {2});
+  members.run_for(3s);
+  members.declared_dead.clear();
+  members[2].on_message(Heartbeat{.sender = Members::process(0),
+                                  .receiver = Members::process(2).key(),
+                                  .sent = before_crash,
+                                  .state = ResolverState::active}
+                            .encode());
   CHECK(members.run_for(3s) == "laa");
   CHECK(members.declared_dead == std::set<std::size_t>{0});
 }

@@ -180,9 +180,10 @@ bool FailureDetector::take_state(Voter& voter, const Heartbeat& message) {
   if (order_of(message) < order_of(voter.latest)) return false;
   if (!voter.is_member() && message.term > voter.latest.term) voter.readmit(node_.now);
   voter.latest = message;
-  voter.is_missed_by_gossip = false;
   if (message.state == ResolverState::left) voter.standing = Voter::Standing::gone;
   if (message.state == ResolverState::off) voter.has_resolver = false;
+  // A message from before the fence can arrive late. A live resolver returns with a new term.
+  if (voter.is_member() || !voter.has_resolver) voter.is_missed_by_gossip = false;
   return true;
 }
 

@@ -38,8 +38,8 @@ struct Voter {
   bool has_resolver = true;
   // It was fenced, and the members have not agreed on a view with it since.
   bool is_returning = false;
-  // Another member has fenced it while gossip reported it as present, and this node has since had
-  // no update of it, neither from gossip nor from the process itself.
+  // Another member has fenced it while gossip reported it as present, and since then it has not
+  // returned, and gossip has reported no change.
   bool is_missed_by_gossip = false;
 
   // The last report of gossip about this id, which may concern another process.
