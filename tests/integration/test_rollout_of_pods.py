@@ -138,6 +138,39 @@ def test_a_pod_that_restarts_during_its_trial_is_rejected_until_it_is_replaced(f
 
 
 @pytest.mark.slow
+def test_a_pod_that_restarts_as_the_last_old_one_goes_is_not_rejected(folder):
+    with pods(folder, 3) as cluster:
+        old = await_ready(start(cluster, 0, 1))
+        await_ready(start(cluster, 1, 2))
+        new = await_ready(start(cluster, 2, 2))
+        trial = new.folder / "admin.sock.trial"
+        new.stop()
+        new.log_path.unlink()
+        assert trial.exists()
+        old.stop()
+        cluster.seeds = cluster.gossip[1:2]
+        new = await_ready(start(cluster, 2, 2))
+        assert not trial.exists()
+        await_ready(start(cluster, 0, 1))
+        assert is_ready(new), "a rollback finds no rejection"
+
+
+@pytest.mark.slow
+def test_another_build_with_the_same_version_inherits_no_rejection(folder):
+    with pods(folder, 2) as cluster:
+        old = await_ready(start(cluster, 0, 1))
+        for name in "abc":
+            create_actor(old, {"name": name, "kind": "rolled.sound"})
+        await_ready(start(cluster, 1, 2))
+        new = restart(cluster, 1, 2)
+        await_reason(old, new, "has crashed or was restarted")
+        new.stop()
+        new.log_path.unlink()
+        other = cluster.launch(1, "--cluster.app-version=2", f"--plugin={build.plugin('cli_plugin')}").ready()
+        assert kinds_on(await_ready(other)) == ["rolled.sound"]
+
+
+@pytest.mark.slow
 def test_a_rejected_pod_keeps_its_reason_after_a_restart_and_still_takes_over(folder):
     with pods(folder, 2) as cluster:
         old = await_ready(start(cluster, 0, 1))

@@ -70,9 +70,9 @@ Duration ReadinessGate::step() {
   if (health_.has_started() && !node_.system().is_running()) return kPauseAfterVerdict;
   if (taking_back_ && taking_back_->has_finished()) end_taking_back();
   const Members old = predecessors(node_.view());
-  if (is_rolled_) inherited_rejection_.clear();
-  if (!inherited_rejection_.empty()) {
-    resume_trial();
+  if (is_rolled_) inherited_.reset();
+  if (inherited_) {
+    resume_trial(old);
   } else if (old.empty()) {
     end_trial();
   } else if (!trial_) {
@@ -97,7 +97,7 @@ ReadinessGate::Members ReadinessGate::predecessors(const cluster::ClusterView& v
   // a rejection outlasts the restart of an old pod.
   for (const cluster::Member& peer : view.peers())
     if (cluster::shares_grains(peer) && peer.status.is_outdated_by(self.status) &&
-        (is_rejected() || peer.birthdate < self.birthdate))
+        (is_rejected() || inherited_ || peer.birthdate < self.birthdate))
       found.push_back(peer);
   const auto is_impaired = [](const cluster::Member& member) {
     return member.status.is_impaired(/*for_durable=*/true);
@@ -121,22 +121,21 @@ void ReadinessGate::begin_trial(const Members& old) {
   if (!is_open_) node_.registry()->maintenance.set_unproven(true);
   if (!is_otherwise_ready()) return;
   // The share may crash the process, which can then write nothing.
-  leave_for_next_process(kRestartedOnTrial);
+  leave_for_next_process(/*rejection=*/"");
   renew_probation();
   const cluster::ClusterView view = node_.view();
   if (cluster::is_active(view.self())) actions_.take_share(actions_.observe(old));
   trial_ = Trial{.watched_since = SystemClock::instance().now()};
 }
 
-void ReadinessGate::resume_trial() {
+void ReadinessGate::resume_trial(const Members& old) {
   node_.registry()->maintenance.set_unproven(true);
   // Until the node is ready, it may not have found the older members.
   if (!is_otherwise_ready()) return;
-  trial_ = Trial{.rejection = std::exchange(inherited_rejection_, {})};
-  const Members old = predecessors(node_.view());
+  trial_ = Trial{.rejection = *std::exchange(inherited_, std::nullopt)};
   if (old.empty()) return end_trial();
   renew_probation();
-  reject(trial_->rejection, old);
+  reject(is_rejected() ? trial_->rejection : std::string(kRestartedOnTrial), old);
 }
 
 // A watch that has passed is followed by the next, because the drain of the next pod brings more

@@ -26,9 +26,10 @@ namespace goakt::roll {
 // node that joins members with an older version does for itself what a roll would do: it takes its
 // share, becomes ready only if it passes the watch, and otherwise gives its work back.
 //
-// The trial goes on after the node is ready, until no older member is at work any more, or enough
-// younger ones are on trial. As in a roll, a restart of the process during that time is a
-// rejection, and the new process takes no share.
+// The trial continues after the node has become ready. It ends when no member with an older version
+// can take the work back. It also ends when most_taken_out() members have started after this one,
+// so that late rejections cannot take too many pods out of service at once. As in a roll, a process
+// that restarts during the trial is rejected and takes no share, unless no older member is left.
 //
 // A rejection lasts as long as the pod, across restarts of its process. The node serves in spite of
 // it only while no older member can. It is kept in a TrialFile and not in a record, so no rollback
@@ -70,7 +71,7 @@ class GOAKT_INTERNAL_API ReadinessGate {
   bool is_rejected() const { return trial_ && !trial_->rejection.empty(); }
 
   void begin_trial(const Members& old);
-  void resume_trial();
+  void resume_trial(const Members& old);
   void watch(const Members& old);
   void reject(std::string reason, const Members& old);
   void end_taking_back();
@@ -95,7 +96,7 @@ class GOAKT_INTERNAL_API ReadinessGate {
   // When the older members were last no worse off than this node.
   TimePoint last_able_ = SystemClock::instance().now();
   // What the previous process of the pod has left, until it has become part of the trial.
-  std::string inherited_rejection_ = file_.read();
+  std::optional<std::string> inherited_ = file_.read();
   std::optional<Trial> trial_;
   // Differs from the numbers of all rolls.
   std::uint64_t probation_ = std::uint64_t{1} << 63;

@@ -8,9 +8,10 @@
 
 namespace goakt::roll {
 
-std::string TrialFile::read() const {
+std::optional<std::string> TrialFile::read() const {
   const std::string content = goakt::read_file(path_).value_or("");
-  return content.starts_with(heading_) ? content.substr(heading_.size()) : std::string();
+  if (!content.starts_with(heading_)) return std::nullopt;
+  return content.substr(heading_.size());
 }
 
 Status TrialFile::write(std::string_view rejection) const {

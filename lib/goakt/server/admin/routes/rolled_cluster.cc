@@ -5,6 +5,7 @@
 #include "goakt/cluster/placement/choose_node.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/topology.h"
+#include "goakt/node/app_interface.h"
 #include "goakt/node/node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/roll/judgement.h"
@@ -240,9 +241,11 @@ std::unique_ptr<roll::ReadinessGate> make_readiness_gate(const Router& here, nod
   std::string socket_path = whole.reloader().settings().get(config::kAdminSocket);
   if (socket_path.empty() || socket_path == "auto") socket_path = server::default_socket_path();
   const std::string version = whole.reloader().settings().get(config::kClusterAppVersion);
+  const std::string build = goakt::node::interface_of(node.kinds()).build.id();
   return std::make_unique<roll::ReadinessGate>(
       node, whole.health(), roll::ReadinessGate::Actions{observe, take_share},
-      roll::TrialFile(socket_path + ".trial", version), whole.options().log.named("cluster"));
+      roll::TrialFile(socket_path + ".trial", version, build),
+      whole.options().log.named("cluster"));
 }
 
 }  // namespace goakt::admin
