@@ -394,7 +394,7 @@ coro::Task<Status> Drainer::run(Operation& operation, const DrainRequest& reques
   if (!losses.empty())
     deps_.log.info("the drain could not keep everything", {{"losses", losses.describe()}});
   if (is_shutdown && ended && losses.concerns_state()) ended = failure_of_lossy_stop();
-  if (request.restores_state && !leaves) {
+  if (request.after == AfterDrain::previous_state && !leaves) {
     // The rule of a cordon may have been added or removed meanwhile.
     const bool follows_rule =
         before == NodeState::active || (before == NodeState::cordoned && had_cordon_rule);
@@ -402,8 +402,9 @@ coro::Task<Status> Drainer::run(Operation& operation, const DrainRequest& reques
     const NodeState after = follows_rule ? by_rule : before;
     co_await state_.enter(after, request.cause);
   } else if (!is_committed) {
-    const NodeState after = request.keeps_cordoned || state_.has_cordon_rule() ? NodeState::cordoned
-                                                                               : NodeState::active;
+    const bool is_released =
+        request.after == AfterDrain::drained_or_active && !state_.has_cordon_rule();
+    const NodeState after = is_released ? NodeState::active : NodeState::cordoned;
     co_await state_.enter(after, request.cause);
   } else if (!leaves) {
     co_await state_.enter(NodeState::drained, request.cause);

@@ -11,11 +11,23 @@
 
 #include <atomic>
 #include <cstddef>
+#include <cstdint>
 #include <stop_token>
 #include <string>
 #include <vector>
 
 namespace goakt::operations {
+
+// The state in which a drain leaves a node that does not stop.
+enum class AfterDrain : std::uint8_t {
+  // Drained, or cordoned if the drain does not succeed.
+  drained_or_cordoned,
+  // Drained, or active again if the drain does not succeed and no rule cordons the node.
+  drained_or_active,
+  // The drain only moves the work away. However it ends, the node returns to the state that it had,
+  // within the same operation, so that no later drain or cordon can be undone by mistake.
+  previous_state
+};
 
 struct DrainRequest {
   Cause cause = {};
@@ -29,11 +41,7 @@ struct DrainRequest {
   // Skips the checks, ignores preferences that no target satisfies, and leaves even if actors
   // remain. It does not override MoveLimits::accepted.
   bool is_forced = false;
-  // If false, a drain that does not succeed makes the node active again.
-  bool keeps_cordoned = true;
-  // The drain only moves the work away. However it ends, the node returns to the state that it had,
-  // within the same operation, so that no later drain or cordon can be undone by mistake.
-  bool restores_state = false;
+  AfterDrain after = AfterDrain::drained_or_cordoned;
 };
 
 // Drains this node: moves its actors to other members, and deactivates its grains. At most one

@@ -178,10 +178,11 @@ void ReadinessGate::reject(std::string reason, const Members& old) {
   // It is forced because the node stays, so the number of the other members does not matter. An
   // unproven node gets only the work that no other can do. If it stayed drained, the last old pod
   // would have nowhere to move its actors when it stops.
-  const auto started = maintenance.drainer().start({.cause = {.by = kCaller},
-                                                    .to = ids_of_members(old),
-                                                    .is_forced = true,
-                                                    .restores_state = true});
+  const auto started =
+      maintenance.drainer().start({.cause = {.by = kCaller},
+                                   .to = ids_of_members(old),
+                                   .is_forced = true,
+                                   .after = operations::AfterDrain::previous_state});
   if (started)
     taking_back_ = *started;
   else

@@ -100,7 +100,8 @@ Prepared drain_node(const OwnNode& own, const Request& request, Fields& fields,
   if (drain.leaves && request.role < Role::admin)
     return problem(Problem::forbidden, "a drain with leave needs the role admin");
   drain.is_forced = fields.flag("force").value_or(false);
-  drain.keeps_cordoned = fields.flag("keepCordoned").value_or(true);
+  if (!fields.flag("keepCordoned").value_or(true))
+    drain.after = operations::AfterDrain::drained_or_active;
   return prepare_drain("node.drain", std::move(drain), targets, fields, own.node,
                        maintenance.drainer());
 }
