@@ -508,6 +508,67 @@ TEST_CASE_FIXTURE(Trio, "messages to the new node do not overtake those that wai
   CHECK(count() == total());
 }
 
+TEST_CASE_FIXTURE(Trio, "tells keep their order if the old node has some for longer than a flush") {
+  c.send(1);
+  await_handled(1);
+  b.script.before_claim.is_closed = true;
+  b.script.before_start.is_closed = true;
+  auto moved = a.move_later(b);
+  b.script.before_claim.await();
+  c.send(600);
+  REQUIRE(eventually([&] {
+    const remote::ClientStats stats = c.client->stats();
+    return stats.tells >= 601 && stats.pending_tells == 0;
+  }));
+  b.script.before_claim.open();
+  b.script.before_start.await();
+  c.directory->forget_name("x");
+  const auto flushes = [&, before = c.client->stats().requests] {
+    return c.client->stats().requests - before;
+  };
+  c.send(10);
+  REQUIRE(eventually([&] { return flushes() > 0; }));
+  // The first flush times out.
+  REQUIRE(eventually([&] { return flushes() > 1 || !c.directory->is_resolving(); }));
+  CHECK(c.directory->may_hold_messages("x"));
+  b.script.before_start.open();
+  REQUIRE(moved.get());
+  await_handled(total());
+  CHECK(count() == 611);
+  CHECK(eventually([&] { return !c.directory->may_hold_messages("x"); }));
+}
+
+TEST_CASE_FIXTURE(Trio, "a former node that does not respond to a flush does not block a name") {
+  c.send(1);
+  await_handled(1);
+  REQUIRE(a.move(b));
+  REQUIRE(eventually([&] { return c.client->stats().pending_tells == 0; }));
+  c.directory->forget_name("x");
+  cable->discard_sent(true);
+  const std::size_t discarded = cable->discarded();
+  c.send(1);
+  REQUIRE(eventually([&] { return cable->discarded() > discarded; }));
+  CHECK(eventually([&] { return !c.directory->is_resolving(); }));
+  cable->discard_sent(false);
+  cable->cut();
+}
+
+TEST_CASE("a flush does not time out while the tells before it wait for a full mailbox") {
+  const auto time = std::make_shared<FakeClock>();
+  Trio trio(time);
+  trio.a.script.in_handler.is_closed = true;
+  const Pid narrow = trio.a.spawn("narrow", {.mailbox = Mailbox::bounded(1, Overflow::block)});
+  const Pid from_c = filled(*trio.c.client->pid_of(*Address::parse(narrow.path())), 5);
+  REQUIRE(eventually([&] { return trio.c.client->stats().backlogged_tells != 0; }));
+  const auto flushed = Completion<>::of([&](auto done) {
+    trio.c.client->runtime().handles().command(from_c, RemoteCommand::flush, 1s, std::move(done));
+  });
+  time->advance(2400ms);
+  trio.a.script.in_handler.open();
+  REQUIRE(eventually([&] { return flushed->is_done(); }));
+  CHECK(flushed->wait());
+}
+
 TEST_CASE_FIXTURE(Trio, "messages that reach the new node before the actor has started wait") {
   b.script.before_start.is_closed = true;
   auto moved = a.move_later(b);

@@ -66,9 +66,9 @@ class Forwarder final : public Actor {
   void reject_waiting(const Error& why) { route_->reject_waiting(why); }
 
   // Calls `done` when all messages that have left the mailbox have arrived.
-  void flush(std::function<void(Status)> done) {
-    if (next_) return flushes_.push_back(std::move(done));
-    command(RemoteCommand::flush, std::move(done));
+  void flush(Duration timeout, std::function<void(Status)> done) {
+    if (next_) return flushes_.push_back([this, timeout, done] { flush(timeout, done); });
+    route_->command(address_, RemoteCommand::flush, timeout, std::move(done));
   }
 
  private:
@@ -90,7 +90,7 @@ class Forwarder final : public Actor {
     in_flight_ = 0;
     send_next();
     forwarders_of(*cell_.system).note_kept(false);
-    for (auto& done : std::exchange(flushes_, {})) flush(std::move(done));
+    for (const auto& next : std::exchange(flushes_, {})) next();
   }
 
   void send_next() {
@@ -108,7 +108,7 @@ class Forwarder final : public Actor {
   std::size_t in_flight_ = 0;
   // The message that waits until those in flight have arrived, and the flushes behind it.
   Message next_;
-  std::vector<std::function<void(Status)>> flushes_;
+  std::vector<std::function<void()>> flushes_;
 };
 
 CompletionPtr stop_forwarder(const Pid& forwarder) {
@@ -272,14 +272,20 @@ void flush_local(const Pid& actor, Duration timeout, std::function<void(Status)>
   if (!target.has(kDeparting)) return done({});
   const auto outcome = std::make_shared<Completion<>>(std::move(done));
   const auto report = Completion<>::callback_of(outcome);
-  target.system->timers.after(timeout, [report] { report(fail(ErrorCode::request_timeout)); });
-  const auto step = [outcome, report, mark = std::optional<MailboxMark>()](Cell& cell) mutable {
+  target.system->timers.after(timeout, [report, system = target.system] {
+    // A paused node may never pass on its messages.
+    report(fail(system->pause.has_begun() ? ErrorCode::request_timeout
+                                          : ErrorCode::remote_send_backpressure));
+  });
+  const auto step = [outcome, report, timeout,
+                     mark = std::optional<MailboxMark>()](Cell& cell) mutable {
     if (!cell.has(kDeparting)) report({});
     if (!cell.has(kMoved)) return outcome->is_done();
     // Only now, because the stash has returned to the mailbox.
     if (!mark) mark.emplace(cell);
     if (!mark->is_reached(cell)) return outcome->is_done();
-    Forwarder::of(cell).flush(report);
+    // If the next node is silent, this fails before the timer can report waiting messages.
+    Forwarder::of(cell).flush(timeout / 2, report);
     return true;
   };
   if (!post(actor, [step](Cell& cell) { poll_in_turn(cell, step); })) report(fail(ErrorCode::dead));

@@ -31,7 +31,8 @@ enum class RemoteCommand : std::uint8_t {
   stop,
   restart,
   reinstate,
-  // Ends when all earlier tells are in the actor's mailbox, wherever it has moved meanwhile.
+  // Ends when all earlier tells are in the actor's mailbox, wherever it has moved meanwhile. Fails
+  // with remote_send_backpressure if no node has failed, but some of the tells still wait.
   flush,
   // Fails with actor_not_found or address_not_found if the actor has ended.
   probe,

@@ -11,6 +11,7 @@
 #include "goakt/cluster/names/actor_locator.h"
 #include "goakt/cluster/timing.h"
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstddef>
@@ -213,9 +214,26 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
       const Receiver former = actor ? take_former_receiver(*actor) : Receiver();
       if (!former || !can_forward(former)) co_return std::move(actor);
       // The name is resolved again afterwards, because the move may have failed.
-      auto flushed = strand.call<void>(
-          std::bind_front(&OrderedRoute::send_flush, this, former, kRelocationWait));
+      auto flushed = flush_former(strand, former);
       static_cast<void>(co_await flushed);
+    }
+  }
+
+  // Waits for as long as the former node reports that it still has earlier messages. Any other
+  // error ends the wait, so that a failed node cannot block a name. Routes cannot wait in a circle:
+  // the address at which a forwarder has found its actor leads to that actor or a newer forwarder.
+  coro::Task<Status> flush_former(coro::Strand& strand, Receiver former) {
+    const TimePoint began = strand.now();
+    for (;;) {
+      // Each flush queues up anew, and other senders can keep that queue long.
+      const Duration timeout = std::max<Duration>(kRelocationWait, strand.now() - began);
+      auto attempt =
+          strand.call<void>(std::bind_front(&OrderedRoute::send_flush, this, former, timeout));
+      Status flushed = co_await attempt;
+      if (flushed || !flushed.error().is(ErrorCode::remote_send_backpressure) ||
+          !can_forward(former))
+        co_return std::move(flushed);
+      co_await strand.sleep(kMaxLookupInterval);
     }
   }
 

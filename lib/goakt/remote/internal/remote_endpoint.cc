@@ -305,19 +305,26 @@ void RemoteEndpoint::flush_actor(const Address& actor, Duration timeout,
   wire::Buffer frame;
   if (Status written = wire::append_frame(frame, query, &metadata); !written)
     return done(std::move(written));
-  const TimePoint deadline = time_after(runtime_.clock().now(), timeout);
   const std::size_t bytes = frame.size();
-  auto send = [frame = std::move(frame), deadline, done = std::move(done)](
-                  Link& link, Result<Duration> remaining) mutable {
-    if (!remaining) return done(unexpected(std::move(remaining).error()));
-    set_remaining(frame, *remaining);
+  auto send = [runtime = runtime_, tells = tells_, failed = tells_->failed_tells(),
+               began = runtime_.clock().now(), timeout, frame = std::move(frame),
+               done = std::move(done)](Link& link, Result<Duration> admitted) mutable {
+    if (!admitted) return done(unexpected(std::move(admitted).error()));
+    // A node that has accepted the tells has not failed, however long that has taken.
+    const TimePoint now = runtime.clock().now();
+    const TimePoint deadline = time_after(tells->failed_tells() == failed ? now : began, timeout);
+    if (now >= time_after(deadline, kGracePeriod)) {
+      link.count_unsent(Error(ErrorCode::request_timeout));
+      return done(fail(ErrorCode::request_timeout));
+    }
+    set_remaining(frame, deadline - now);
     link.call(net::Bytes::own(std::move(frame)), time_after(deadline, kGracePeriod),
               [done = std::move(done)](const Result<duplex::Message>& response) {
                 done(check_response(response, "internalpb.RemoteLookupResponse"));
               });
   };
   // The wait does not expire: forwarders rely on it to send no more while a mailbox is full.
-  after_tells(requests_, actor, bytes, deadline, TimePoint::max(), std::move(send));
+  after_tells(requests_, actor, bytes, TimePoint::max(), TimePoint::max(), std::move(send));
 }
 
 void RemoteEndpoint::add_stats(ClientStats& sums) {

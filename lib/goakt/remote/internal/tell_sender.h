@@ -65,6 +65,9 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
   // Returns true if nothing is queued or in flight, and frees the buffers then.
   bool release_if_idle();
 
+  // Returns the number of tells that have become dead letters.
+  std::uint64_t failed_tells() const { return failed_tells_; }
+
   void add_stats(ClientStats& sums);
   // Appends the receivers for which a tell has waited since that time, or longer.
   void add_congested(TimePoint since, std::vector<std::string>& receivers);

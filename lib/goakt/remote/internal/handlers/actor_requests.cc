@@ -114,6 +114,9 @@ void flush(const HandlerContext& node, const RequestResult<Pid>& actor, Duration
       *actor, RemoteCommand::flush, timeout,
       [shared = std::make_shared<Responder>(std::move(responder))](const Status& flushed) {
         if (flushed) return shared->send(RemoteLookupResponse());
+        // The codes of GoAkt cannot tell waiting messages from a failure.
+        if (flushed.error().is(ErrorCode::remote_send_backpressure))
+          return shared->fail(wire::to_remote_whole(flushed.error()));
         shared->fail(wire::to_remote(RemoteCode::unavailable, flushed.error()));
       });
 }
