@@ -32,9 +32,13 @@ bool shares_data_directory(const Settings& settings) {
          Settings::process_environment("STATE_DIRECTORY").value_or("").empty();
 }
 
+bool has_default_sqlite_file(const Settings& settings) {
+  return settings.get(kStateEngine) == "sqlite" && settings.get(kStateSqlitePath).empty();
+}
+
 bool has_private_database(const Settings& settings) {
   return !shares_data_directory(settings) && !topology_of(settings).is_cluster &&
-         settings.get(kStateEngine) == "sqlite" && settings.get(kStateSqlitePath).empty();
+         has_default_sqlite_file(settings);
 }
 
 }  // namespace goakt::config

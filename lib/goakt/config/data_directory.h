@@ -15,6 +15,9 @@ GOAKT_INTERNAL_API std::string data_directory(const Settings& settings);
 // user then share it.
 GOAKT_INTERNAL_API bool shares_data_directory(const Settings& settings);
 
+// Returns true if the settings name no other database than state.db in the data directory.
+GOAKT_INTERNAL_API bool has_default_sqlite_file(const Settings& settings);
+
 // Returns true if the node is standalone, and its database is state.db in a directory of its own.
 GOAKT_INTERNAL_API bool has_private_database(const Settings& settings);
 

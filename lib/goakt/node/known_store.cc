@@ -36,8 +36,8 @@ Uuid read_store_id(const std::filesystem::path& file) {
 KnownStore::KnownStore(const config::Settings& settings, Logger log)
     : log_(std::move(log)),
       relies_on_memory_(settings.get(config::kStateStoreId) == "auto"),
-      is_in_data_directory_(is_alone_on_sqlite(settings) &&
-                            settings.get(config::kStateSqlitePath).empty()),
+      is_in_data_directory_(config::has_default_sqlite_file(settings) &&
+                            !config::topology_of(settings).is_cluster),
       file_(file_of_store_id(settings)),
       id_(Uuid::parse(settings.get(config::kStateStoreId)).value_or(read_store_id(file_))) {}
 
@@ -72,9 +72,9 @@ void KnownStore::remember(Uuid store) {
 }
 
 bool keeps_store_in_data_directory(const config::Settings& settings) {
+  if (config::has_default_sqlite_file(settings)) return true;
   if (settings.get(config::kStateEngine) != "sqlite") return false;
   const std::string& path = settings.get(config::kStateSqlitePath);
-  if (path.empty()) return true;
   std::error_code ignored;
   const std::filesystem::path inside =
       std::filesystem::relative(path, config::data_directory(settings), ignored);

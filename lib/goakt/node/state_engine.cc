@@ -118,12 +118,10 @@ bool needs_state_engine(const config::Settings& settings, const Kinds& kinds) {
 }
 
 Status check_state_engine(const config::Settings& settings, const Kinds& kinds) {
-  const std::string& engine = settings.get(config::kStateEngine);
-  if (engine == "none" && has_durable_kind(kinds))
+  if (settings.get(config::kStateEngine) == "none" && has_durable_kind(kinds))
     return fail(ErrorCode::invalid_argument,
                 "state.engine: is \"none\", but durable kinds need a database");
-  const bool is_private = engine == "sqlite" && settings.get(config::kStateSqlitePath).empty();
-  if (!is_private || !config::topology_of(settings).is_cluster ||
+  if (!config::has_default_sqlite_file(settings) || !config::topology_of(settings).is_cluster ||
       !needs_state_engine(settings, kinds))
     return {};
   return unexpected(
