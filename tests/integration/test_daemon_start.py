@@ -35,6 +35,12 @@ def test_two_nodes_cannot_share_a_data_directory(folder):
         third.ready()
 
 
+def test_systemd_does_not_restart_a_node_that_cannot_have_its_data_directory():
+    unit = (build.SOURCE / "packaging/goaktd/goaktd.service").read_text(encoding="utf-8")
+    [codes] = [line.split("=")[1].split() for line in unit.splitlines() if line.startswith("RestartPreventExitStatus=")]
+    assert "73" in codes
+
+
 def test_a_service_keeps_its_spawned_actors_and_its_directory_to_itself(folder):
     """The nodes have $STATE_DIRECTORY, and neither data.dir nor a database in their settings."""
     with Node(folder, "--demo.kinds=true") as node:

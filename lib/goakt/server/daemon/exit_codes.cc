@@ -11,7 +11,7 @@ std::span<const ExitMeaning> exit_meanings() {
       {kUnavailable, "a server that the node needs does not respond: `config check --connect`"},
       {kInternal, "a violated invariant: a bug in goaktd; the stack is in the log"},
       {kOsRefusal, "a configured address is in use, or another system call failed"},
-      {kNoDataDirectory, "data.dir cannot be written"},
+      {kNoDataDirectory, "data.dir cannot be written, or another node uses it"},
       {kIo, "a file, such as the log file, cannot be written"},
       {kBootstrap, "joining the cluster timed out; a retry may succeed"},
       {kPermission, "permission denied for a file or socket"},

@@ -5,8 +5,8 @@
 namespace goakt::daemon {
 
 // The exit codes of goaktd. They follow sysexits.h where it has a suitable one. A service manager
-// should not restart the process after kUsage, kPlugin, kPermission and kConfiguration: it would
-// fail again.
+// should not restart the process after kUsage, kPlugin, kNoDataDirectory, kPermission and
+// kConfiguration: it would fail again.
 enum Exit : int {
   kOk = 0,
   kFailed = 1,
