@@ -1,7 +1,9 @@
 """Tests the start of goaktd: its folders, addresses, configuration, plugins and first actors."""
+import contextlib
 import json
 import os
 import pty
+import shlex
 import signal
 import socket
 import subprocess
@@ -14,6 +16,7 @@ from support.actors import with_stuck_actor
 from support.admin import request
 from support.crashes import call_counter
 from support.node import Node, run_goaktd
+from support.ports import free_ports
 from support.waiting import DEADLINE, eventually
 
 
@@ -53,6 +56,63 @@ def test_a_service_keeps_its_spawned_actors_and_its_directory_to_itself(folder):
     with Node(folder, "--demo.kinds=true") as node:
         node.ready()
         eventually("the actor runs again", lambda: node.try_ctl("get", "kept").returncode == 0)
+
+
+UNUSED_DATABASE = "this node does not use an existing database, nor the actors and grains in it"
+
+
+def by_hand(folder, name, *flags):
+    """Starts a node whose automatic directory is folder/goaktd. That of root would be the real /var/lib/goaktd."""
+    other_user = ["unshare", "--map-user=1000", "--map-group=1000"] if os.geteuid() == 0 else []
+    if other_user and subprocess.run([*other_user, "true"], capture_output=True, check=False).returncode != 0:
+        pytest.skip("user namespaces are not permitted")
+    program = folder / f"{name}.sh"
+    program.write_text(f'#!/bin/sh\nexec {shlex.join([*other_user, str(build.goaktd())])} "$@"\n', encoding="utf-8")
+    program.chmod(0o755)
+    return Node(folder / name, "--demo.kinds=true", *flags, program=program,
+                environment={"STATE_DIRECTORY": "", "XDG_STATE_HOME": str(folder)})
+
+
+def test_nodes_that_are_started_by_hand_keep_their_own_actors(folder):
+    ports = dict(zip(("one", "two", "none"), (*free_ports(2), 0)))
+    for start in (1, 2):
+        with contextlib.ExitStack() as stack:
+            for name, port in ports.items():
+                node = stack.enter_context(by_hand(folder, name, f"--admin.listen=127.0.0.1:{port}"))
+                own = folder / "goaktd" / (f"goakt@127.0.0.1:{port}" if port else "")
+                assert node.said("goaktd ready", start)[-1]["data"] == str(own)
+                if start == 1:
+                    node.ctl("spawn", name, "--kind", "demo.echo")
+                    node.send(signal.SIGHUP)
+                    assert not node.said("configuration reloaded")[0].get("needsRestart")
+                else:
+                    assert [one for one in ports if node.try_ctl("get", one).returncode == 0] == ([name] if port else [])
+    assert not (folder / "goaktd/state.db").exists()
+
+
+def test_durable_grains_stay_in_the_automatic_directory_which_one_node_uses_at_a_time(folder):
+    plugin, listen = f"--plugin={build.plugin('durable_plugin')}", f"--admin.listen=127.0.0.1:{free_ports(1)[0]}"
+    with Node(folder / "service", plugin, environment={"STATE_DIRECTORY": str(folder / "goaktd")}) as service:
+        service.said("goaktd ready")
+        assert call_counter(service, "a", "Add", amount=1)[0] == 200
+        with by_hand(folder, "refused", plugin, listen) as node:
+            node.ends(73)
+        assert f'"{folder}/goaktd" is in use by another node' in node.stderr()
+        service.stop()
+    with by_hand(folder, "later", plugin, listen) as node:
+        assert node.said("goaktd ready")[0]["data"] == f"{folder}/goaktd"
+        node.ctl("state", "get", "durable.counter/a")
+        assert node.lines(UNUSED_DATABASE) == []
+
+
+def test_a_node_names_a_database_that_it_no_longer_uses(folder):
+    for start in (1, 2):
+        with Node(folder) as node:
+            node.said("goaktd ready", start)
+            node.stop()
+    with Node(folder, "--state.engine=none") as node:
+        node.said("goaktd ready", 3)
+        assert [line["file"] for line in node.lines(UNUSED_DATABASE)] == [f"{folder}/data/state.db"]
 
 
 @pytest.mark.parametrize("kept", ["grain", "actor", "declaration"])

@@ -3,6 +3,7 @@ import json
 import os
 import signal
 import subprocess
+import tempfile
 
 from support import build
 from support.waiting import DEADLINE, eventually, invariant
@@ -10,7 +11,11 @@ from support.waiting import DEADLINE, eventually, invariant
 
 def run_goaktd(*words, **process):
     """Runs a command of goaktd that ends by itself, and returns the CompletedProcess."""
-    return subprocess.run([build.goaktd(), *words], capture_output=True, text=True, timeout=DEADLINE, check=False, **process)
+    # A start that fails late must leave nothing in the user's automatic directory.
+    with tempfile.TemporaryDirectory(prefix="goakt-") as state:
+        environment = {"STATE_DIRECTORY": state, **process.pop("env", os.environ)}
+        return subprocess.run([build.goaktd(), *words], capture_output=True, text=True, timeout=DEADLINE, check=False,
+                              env=environment, **process)
 
 
 class Client:

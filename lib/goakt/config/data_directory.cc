@@ -27,6 +27,10 @@ std::string data_directory(const Settings& settings) {
       .string();
 }
 
+std::string replicated_data_file(const Settings& settings) {
+  return "replicated-" + settings.get(kSystemName) + ".pb";
+}
+
 bool shares_data_directory(const Settings& settings) {
   return settings.get(kDataDir) == "auto" &&
          Settings::process_environment("STATE_DIRECTORY").value_or("").empty();

@@ -11,6 +11,9 @@ namespace goakt::config {
 // systemd, /var/lib/goaktd for root, or a directory in the user's home.
 GOAKT_INTERNAL_API std::string data_directory(const Settings& settings);
 
+// Returns the name of the snapshot of replicated data within that directory.
+GOAKT_INTERNAL_API std::string replicated_data_file(const Settings& settings);
+
 // Returns true if neither data.dir nor $STATE_DIRECTORY names the directory. All programs of the
 // user then share it.
 GOAKT_INTERNAL_API bool shares_data_directory(const Settings& settings);

@@ -212,7 +212,7 @@ Status Node::restore_replicated_data() {
   const Duration interval = settings.get(config::kReplicationSnapshotInterval);
   if (interval <= Duration::zero()) return {};
   const std::string path =
-      config::data_directory(settings) + "/replicated-" + std::string(system_->name()) + ".pb";
+      config::data_directory(settings) + "/" + config::replicated_data_file(settings);
   GOAKT_CHECK(crdt::SnapshotFile::restore(*system_, path));
   snapshots_ = std::make_unique<crdt::SnapshotFile>(*system_, path, interval);
   return {};

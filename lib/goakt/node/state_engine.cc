@@ -20,11 +20,6 @@ namespace goakt::node {
 
 namespace {
 
-std::filesystem::path sqlite_path(const config::Settings& settings) {
-  const std::string& path = settings.get(config::kStateSqlitePath);
-  return path.empty() ? config::data_directory(settings) + "/state.db" : path;
-}
-
 Result<std::shared_ptr<storage::Engine>> open_sqlite_file(const std::filesystem::path& path,
                                                           const storage::EngineOptions& options,
                                                           const Logger& log) {
@@ -107,6 +102,11 @@ bool has_durable_kind(const Kinds& kinds) {
 }
 
 }  // namespace
+
+std::filesystem::path sqlite_path(const config::Settings& settings) {
+  const std::string& path = settings.get(config::kStateSqlitePath);
+  return path.empty() ? config::data_directory(settings) + "/state.db" : path;
+}
 
 bool needs_state_engine(const config::Settings& settings, const Kinds& kinds) {
   if (settings.get(config::kStateEngine) == "none") return false;

@@ -7,6 +7,7 @@
 #include "goakt/config/settings.h"
 #include "goakt/plugin/kinds.h"
 
+#include <filesystem>
 #include <functional>
 #include <memory>
 #include <string>
@@ -20,6 +21,9 @@ class KnownCommits;
 namespace goakt::node {
 
 class KnownStore;
+
+// Returns the file of the engine "sqlite".
+GOAKT_INTERNAL_API std::filesystem::path sqlite_path(const config::Settings& settings);
 
 // Returns true if a kind is durable, if a setting names an engine or a database, or if the node is
 // standalone in a data.dir of its own. Returns false if state.engine is "none".

@@ -15,7 +15,7 @@ struct CommandLine {
   // "config check", "kinds", ...; empty to run the node.
   std::string command;
   std::vector<std::string> arguments;
-  config::Settings::KeyValues presets;  // those of --dev
+  config::Settings::KeyValues presets;  // those of --dev, and the node's own directory
   config::Settings::KeyValues flags;    // values of settings
   std::string config_file;
   bool is_dev = false;  // --dev

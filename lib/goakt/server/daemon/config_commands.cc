@@ -61,7 +61,7 @@ int check_files(const config::Settings& settings, const KeyNames& invalid_keys,
     if (const auto types = schema::load_types(settings); !types) report(kPlugin, types.error());
   }
   if (const Status log = NodeLog::check(settings); !log) report(kIo, log.error());
-  if (const Status data = check_data_directory(settings); !data)
+  if (const Status data = check_data_directory(settings, kinds.value_or(Kinds())); !data)
     report(kNoDataDirectory, data.error());
   return exit;
 }

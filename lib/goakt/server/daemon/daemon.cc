@@ -307,11 +307,11 @@ void raise_open_file_limit() {
 }
 
 // Creates the node, runs it until it stops, and destroys it. Returns the exit code.
-int host_node(const CommandLine& line, const config::Settings& settings, Kinds kinds,
+int host_node(CommandLine line, config::Settings settings, Kinds kinds,
               const std::vector<operations::SpawnRequest>& actors,
               std::shared_ptr<const schema::MessageTypes> types, Clock::time_point begin,
               const Signals& signals, const NodeLog& log) {
-  const auto data = make_data_directory(settings);
+  const auto data = make_data_directory(line, settings, kinds, log.logger);
   if (!data) return report_error(kNoDataDirectory, data.error(), &settings);
   const ServiceManager manager;
   node::NodeOptions options;

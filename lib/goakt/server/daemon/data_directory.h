@@ -1,7 +1,10 @@
 #pragma once
 
+#include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
+#include "goakt/plugin/kinds.h"
+#include "goakt/server/daemon/command_line.h"
 
 #include <string>
 #include <utility>
@@ -33,12 +36,19 @@ class DirectoryLock {
   int descriptor_ = -1;
 };
 
-// Prepares data.dir at the start of a node and locks it. Does nothing if it is "auto" and has no
-// private database: that directory is created when it is first used. Error: internal, also if
-// another node uses it.
-[[nodiscard]] Result<DirectoryLock> make_data_directory(const config::Settings& settings);
+// Prepares data.dir at the start of a node and locks it. Does nothing if it is "auto" and the node
+// does not use the state.db there: that directory is created when it is first used.
+//
+// A standalone node that would have no database in the shared directory gets a subdirectory for its
+// system and admin address, which becomes data.dir in `line` and `settings`. One with durable kinds
+// stays, because another address must not hide its grains.
+//
+// Logs a state.db that the node does not use. Error: internal, also if another node has the lock.
+[[nodiscard]] Result<DirectoryLock> make_data_directory(CommandLine& line,
+                                                        config::Settings& settings,
+                                                        const Kinds& kinds, const Logger& log);
 // Checks whether make_data_directory() would succeed, without creating anything. Ignores locks, so
 // that the configuration of a running node is valid.
-[[nodiscard]] Status check_data_directory(const config::Settings& settings);
+[[nodiscard]] Status check_data_directory(const config::Settings& settings, const Kinds& kinds);
 
 }  // namespace goakt::daemon
