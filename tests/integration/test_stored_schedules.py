@@ -68,6 +68,22 @@ def test_schedules_outlive_their_node_and_a_restart_of_all_nodes(folder):
         assert schedules(node) == [("held", True, False)]
 
 
+@pytest.mark.parametrize("engine", ["sqlite", "none"])
+def test_a_standalone_node_keeps_its_schedules_in_its_database(folder, engine):
+    flags, is_stored = ("--demo.kinds=true", f"--state.engine={engine}"), engine == "sqlite"
+    with Node(folder, *flags) as node:
+        node.ready().ctl("spawn", "sum", "--kind", "demo.counter")
+        assert add(node, "sum", ref="tick", everyMs=200) == 201
+        assert schedules(node) == [("tick", is_stored, False)]
+        node.stop()
+    with Node(folder, *flags) as node:
+        node.said("goaktd ready", 2)
+        assert schedules(node) == ([("tick", True, False)] if is_stored else [])
+        if is_stored:
+            before = count(node)
+            eventually("a run after the restart", lambda: count(node) > before)
+
+
 @pytest.mark.parametrize("topology", ["standalone", "cluster"])
 def test_a_schedule_uses_utc_whatever_the_time_zone_of_the_node(folder, topology):
     def hour_of_next_run(*flags):
@@ -79,7 +95,7 @@ def test_a_schedule_uses_utc_whatever_the_time_zone_of_the_node(folder, topology
           else Cluster(folder, 1, "--demo.kinds=true").start(0, environment=tokyo)) as node:
         create_actor(node.ready(), {"name": "sum", "kind": "demo.counter"})
         assert hour_of_next_run() == ("utc", "09")
-        assert hour_of_next_run("--zone", "local") == ("local" if topology == "standalone" else "Asia/Tokyo", "00")
+        assert hour_of_next_run("--zone", "local") == ("Asia/Tokyo", "00")
 
 
 def test_the_local_zone_of_a_stored_schedule_is_that_of_the_node_that_stores_it(folder):

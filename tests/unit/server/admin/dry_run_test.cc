@@ -1,5 +1,7 @@
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/cluster/placement/io/current_rules.h"
 #include "goakt/node/operations/lookup.h"
+#include "goakt/node/operations/stored_schedules.h"
 #include "tests/unit/server/admin/running_node.h"
 
 #include <map>
@@ -36,8 +38,10 @@ std::string state_of_node(node::Node& node) {
             std::to_string(pid->is_suspended()) + " paused " +
             std::to_string(facts && facts->passivation_paused) + "\n";
   }
-  for (const auto& schedule : node.system().list_schedules())
-    text += schedule.reference + " paused " + std::to_string(schedule.paused) + "\n";
+  const auto rules = node.local().schedules()->rules().cached();
+  for (const auto& [reference, rule] : rules->schedules)
+    text += reference + " paused " + std::to_string(rule.is_paused) + "\n";
+  text += "own schedules " + std::to_string(node.system().list_schedules().size()) + "\n";
   text += "actors " + std::to_string(node.system().num_actors());
   text += " operations " + std::to_string(node.operations().all().size());
   text += " letters " + std::to_string(node.system().dead_letters_count());

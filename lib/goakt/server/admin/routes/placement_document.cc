@@ -110,10 +110,7 @@ Prepared put_rules_document(const operations::LocalNode& node, const schema::Cur
 }  // namespace
 
 PlacementRules rules_in(const records::Snapshot& snapshot, const operations::LocalNode& node) {
-  if (node.registry() != nullptr) return node.registry()->maintenance.rules().in(snapshot);
-  PlacementRules rules;
-  rules.follow({}, snapshot);
-  return rules;
+  return node.schedules()->rules().in(snapshot);
 }
 
 DocumentChange::DocumentChange(records::Transaction& changed, const operations::LocalNode& node)

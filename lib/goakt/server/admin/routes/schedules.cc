@@ -4,6 +4,7 @@
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
 #include "goakt/base/uuid.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/lookup.h"
 #include "goakt/node/operations/maintenance.h"
@@ -131,8 +132,7 @@ HandlerResult list_schedules(const Request& request, const operations::LocalNode
 
 // Returns the name by which every member finds the actor, wherever it moves. `text` is that by
 // which this node has found it. An actor of the runtime has only its handle.
-Ref lasting_address(const Pid& actor, const std::string& text, const operations::LocalNode& node) {
-  if (node.registry() == nullptr) return actor;
+Ref lasting_address(const Pid& actor, const std::string& text) {
   if (!actor.is_local()) return text;
   // On its own node, a child is also found by a path that omits its top-level actor.
   const std::string address = actor.path();
@@ -235,10 +235,11 @@ Prepared add(const Request& request, const operations::LocalNode& node,
   if (!found) return problem(found.error());
   auto message = body->parse_for(await_kind_of(*found, node));
   if (!message) return problem(message.error());
-  const Ref to = may_store && found->handle() != nullptr
-                     ? lasting_address(*found->handle(), target, node)
-                     : *found;
-  const bool is_stored = may_store && node.registry() != nullptr && to.handle() == nullptr;
+  // A standalone node without a database may share its records with other programs of the user.
+  if (node.registry() == nullptr && state_client(node.system()) == nullptr) may_store = false;
+  const Ref to =
+      may_store && found->handle() != nullptr ? lasting_address(*found->handle(), target) : *found;
+  const bool is_stored = may_store && to.handle() == nullptr;
   if (cron && is_stored) {
     const auto stored = operations::zone_to_store(*options.zone);
     if (!stored) return problem(stored.error());
