@@ -115,6 +115,17 @@ def test_a_node_names_a_database_that_it_no_longer_uses(folder):
         assert [line["file"] for line in node.lines(UNUSED_DATABASE)] == [f"{folder}/data/state.db"]
 
 
+@pytest.mark.parametrize("engine, ending", [("sqlite", ["brief"]), ("none", ["brief", "kept"])])
+def test_a_standalone_node_names_the_actors_that_end_with_it(folder, engine, ending):
+    with Node(folder, "--demo.kinds=true", f"--state.engine={engine}") as node:
+        node.ready().ctl("spawn", "kept", "--kind", "demo.echo")
+        node.ctl("spawn", "brief", "--kind", "demo.echo", "--passivate-after", "1h")
+        node.ctl("apply", "-f", "-", "--source", "shop", "-y", stdin="actors: [{name: till, kind: demo.counter}]")
+        eventually("the declared actor runs", lambda: node.try_ctl("get", "till").returncode == 0)
+        node.stop()
+    assert sorted(line["actor"] for line in node.lines("an actor ends with this node")) == ending
+
+
 @pytest.mark.parametrize("kept", ["grain", "actor", "declaration"])
 def test_a_service_can_be_renamed_until_it_has_stored_something(folder, kept):
     plugin = f"--plugin={build.plugin('durable_plugin')}"

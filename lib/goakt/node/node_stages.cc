@@ -1,5 +1,6 @@
 // The start and the stop of a Node: its stages in their order, and what each of them does.
 
+#include "goakt/actor/ports/local_actors.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/async/completion.h"
 #include "goakt/base/async/task_thread.h"
@@ -25,6 +26,7 @@
 #include "goakt/node/crash_log_store.h"
 #include "goakt/node/datacenter_role.h"
 #include "goakt/node/declarations/declared_actors.h"
+#include "goakt/node/declarations/desired_state.h"
 #include "goakt/node/internal/cluster_size_file.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/datacenter_setup.h"
@@ -100,6 +102,22 @@ void store_at_stop(const operations::LocalNode& node, const config::Settings& se
   operations::record_losses_of_stop(all, node.name(), losses);
 }
 
+// Start hooks spawn their actors again, so these are no warning.
+void log_ending_actors(const operations::LocalNode& node, const Logger& log) {
+  constexpr std::size_t kActorsLogged = 100;
+  const auto stored = node.stored().names();
+  const declarations::Wanted declared = declarations::wanted_actors(
+      declarations::declarations_in(node.records().cached()), node.view(), /*is_clustered=*/false);
+  std::size_t ending = 0;
+  for (const Pid& actor : LocalActors(node.system()).top_level_actors()) {
+    const std::string name = actor.name();
+    if (stored.contains(name) || declared.find(name) != nullptr) continue;
+    if (++ending <= kActorsLogged) log.info("an actor ends with this node", {{"actor", name}});
+  }
+  if (ending > kActorsLogged)
+    log.info("further actors end with this node", {{"count", ending - kActorsLogged}});
+}
+
 }  // namespace
 
 Status Node::start() {
@@ -132,6 +150,8 @@ Status Node::start() {
       only_if(is_member, {"hand-over", {}, [this] { services_->hand_over(); }}),
       only_if(is_member, {"moves", [this] { return services_->start_moves(stages_); }}),
       {"schedules", {}, [this] { operations::log_ending_schedules(*system_, options_.log); }},
+      only_if(!is_member,
+              {"ending actors", {}, [this] { log_ending_actors(local_, options_.log); }}),
       only_if(!is_member, {"own schedules", [this] { start_schedules_alone(); },
                            [this] { standalone_schedules_->close(); }}),
       only_if(is_member, {"drain", {}, [this] { maintenance_->shut_down(); }}),
