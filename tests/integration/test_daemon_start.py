@@ -73,6 +73,7 @@ def by_hand(folder, name, *flags):
                 environment={"STATE_DIRECTORY": "", "XDG_STATE_HOME": str(folder)})
 
 
+@pytest.mark.privileged
 def test_nodes_that_are_started_by_hand_keep_their_own_actors(folder):
     ports = dict(zip(("one", "two", "none"), (*free_ports(2), 0)))
     for start in (1, 2):
@@ -90,6 +91,7 @@ def test_nodes_that_are_started_by_hand_keep_their_own_actors(folder):
     assert not (folder / "goaktd/state.db").exists()
 
 
+@pytest.mark.privileged
 def test_durable_grains_stay_in_the_automatic_directory_which_one_node_uses_at_a_time(folder):
     plugin, listen = f"--plugin={build.plugin('durable_plugin')}", f"--admin.listen=127.0.0.1:{free_ports(1)[0]}"
     with Node(folder / "service", plugin, environment={"STATE_DIRECTORY": str(folder / "goaktd")}) as service:
