@@ -60,6 +60,33 @@ def test_a_singleton_that_is_stopping_for_another_node_is_not_reported_as_missin
         assert status != 404, f"the singleton is missing: {body}"
 
 
+def test_without_trust_a_plan_for_another_member_hides_no_descendants(folder):
+    cluster = Cluster(folder, 2)
+    with cluster.start(0) as first, cluster.start(1) as second:
+        cluster.settled()
+        second.spawn_here("shop", "demo.echo")
+        assert first.ctl("stop", "shop", "--dry-run") == f"would stop shop at {cluster.id(1)}\n"
+        for name in ("till", "stock"):
+            second.ctl("spawn", name, "--kind", "demo.counter", "--parent", "shop")
+        rest = " with all descendants; the plan is incomplete"
+        assert ", and its 2 children" + rest in first.ctl("stop", "shop", "--dry-run")
+        assert ", and may stop its 2 children" + rest in first.ctl("restart", "shop", "--dry-run")
+        second.ctl("suspend", "shop")
+        assert rest in first.ctl("stop", "shop", "--dry-run")
+
+
+def test_without_trust_a_child_on_another_member_gets_its_role(folder):
+    cluster = Cluster(folder, 2)
+    with cluster.start(0) as first, cluster.start(1, "--cluster.roles=modem") as second:
+        cluster.settled()
+        second.spawn_here("site", "demo.echo")
+        child = ("spawn", "line", "--kind", "demo.echo", "--parent", "site", "--role")
+        for dry_run in ((), ("--dry-run",)):
+            assert "does not have the role gpu" in first.ctl(*child, "gpu", *dry_run, code=3)
+        first.ctl(*child, "modem")
+        assert request(second, "GET", "/v1/actors/site%2Fline")[1]["role"] == "modem"
+
+
 def test_a_member_that_remoting_cannot_reach_fails_the_check(folder):
     cluster = Cluster(folder, 2)
     # The duplex protocol would agree on no compression.

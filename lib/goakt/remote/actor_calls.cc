@@ -57,11 +57,10 @@ Encoded<Address> RemoteSpawn::encode(const HostPort& node) const {
     if (!options.role.empty()) query.set_role(options.role);
     return encode_spawn<RemoteSpawnResponse>(*this, node, std::move(query));
   }
-  if (!options.role.empty())
-    return fail(ErrorCode::invalid_argument, "a child on another node has the role of its parent");
   RemoteSpawnChildRequest query;
   query.set_parent(parent);
   query.mutable_extension()->set_any_kind(true);
+  query.mutable_extension()->set_role(options.role);
   return encode_spawn<RemoteSpawnChildResponse>(*this, node, std::move(query));
 }
 

@@ -27,8 +27,8 @@ struct GOAKT_INTERNAL_API RemoteSpawn {
   std::string name = {};
   std::string kind = {};
   std::string parent = {};  // on Go nodes of the same kind; empty: the user guardian
-  // Those that SpawnOnOptions::actor may have; a child has no role. Members of a cluster always
-  // behave as with `unique`, and other Go nodes never do.
+  // Those that SpawnOnOptions::actor may have; Go nodes ignore the role of a child. Members of a
+  // cluster always behave as with `unique`, and other Go nodes never do.
   SpawnOptions options = {};
   std::optional<Singleton> singleton = {};
   wire::Encoded<Response> encode(const HostPort& node) const;

@@ -236,7 +236,8 @@ TEST_CASE("options that the protocol lacks are neither lost nor ignored") {
   f.there.of_kind = {.passivation = Passivation::messages_count_based(7), .supervisor = patient};
   REQUIRE(f.ask(RemoteSpawn{.name = "one", .kind = "test.echo", .options = {.long_lived = true}}));
   CHECK(*f.ask(GetPassivation{"one"}) == Passivation::long_lived());
-  CHECK_FALSE(f.ask(RemoteSpawn{"child", "test.echo", "one", {.role = "web"}}));
+  REQUIRE(f.ask(RemoteSpawn{"child", "test.echo", "one", {.role = "web"}}));
+  CHECK(f.ask(GetRole{"one/child"}).value_or("") == "web");
 
   REQUIRE(f.ask(wire::Relocate{"10.0.0.9:1", {record_of("moved", f.there.of_kind)}}));
   const auto facts = inspect(*f.there.system->actor_of("moved"));

@@ -41,20 +41,6 @@ Status check_is_no_grain(const Kinds& kinds, const SpawnRequest& request) {
                                    hint_word("grain", kind->name + "/" + request.name)));
 }
 
-// A child runs on the node of its parent, so no placement checks its role.
-Status check_role_of_child(const LocalNode& node, const SpawnRequest& request) {
-  if (request.parent.empty()) return {};
-  const Kind* const kind = node.kinds().find(request.kind);
-  const bool is_of_kind =
-      request.options.role.empty() && kind != nullptr && node.registry() != nullptr;
-  const std::string& role = is_of_kind ? kind->defaults.role : request.options.role;
-  const cluster::ClusterView view = node.view();
-  if (cluster::has_role(view.self().node.roles, role)) return {};
-  return unexpected(Error(ErrorCode::peer_not_found, request.parent + " runs on " + node.name() +
-                                                         ", which does not have the role " + role)
-                        .with_hint("move its tree to a node with that role first"));
-}
-
 // Returns true if only this node can run the actor.
 bool is_bound_here(const SpawnRequest& request) {
   if (request.singleton || !request.datacenter.empty()) return false;
@@ -79,6 +65,20 @@ bool may_exist(const SpawnRequest& request, const Error& error) {
 
 }  // namespace
 
+Status check_role_of_child(const LocalNode& node, const SpawnRequest& request,
+                           const cluster::Member& host) {
+  if (request.parent.empty()) return {};
+  const Kind* const kind = node.kinds().find(request.kind);
+  const bool is_of_kind =
+      request.options.role.empty() && kind != nullptr && node.registry() != nullptr;
+  const std::string& role = is_of_kind ? kind->defaults.role : request.options.role;
+  if (cluster::has_role(host.node.roles, role)) return {};
+  const std::string place = host.is_self ? node.name() : host.name;
+  return unexpected(Error(ErrorCode::peer_not_found, request.parent + " runs on " + place +
+                                                         ", which does not have the role " + role)
+                        .with_hint("move its tree to a node with that role first"));
+}
+
 Result<std::optional<Pid>> Spawner::try_spawn(const SpawnRequest& request) const {
   GOAKT_CHECK(check_is_no_grain(node_.kinds(), request));
   GOAKT_CHECK(names::check_user_actor(request.name));
@@ -92,7 +92,7 @@ Result<std::optional<Pid>> Spawner::try_spawn(const SpawnRequest& request) const
   if (!has_place && !may_exist(request, has_place.error()))
     return unexpected(std::move(has_place).error());
   if (!request.parent.empty()) GOAKT_CHECK(find_here(node_, request.parent));
-  GOAKT_CHECK(check_role_of_child(node_, request));
+  GOAKT_CHECK(check_role_of_child(node_, request, node_.view().self()));
   auto existing = find_existing(request);
   if (existing) {
     existing = accept_existing(request, *existing);
@@ -117,7 +117,7 @@ Result<Pid> Spawner::spawn_here(const SpawnRequest& request) const {
     return internal::spawn_from_spec(node_.system(), request.name, std::move(spawn.spec),
                                      std::move(spawn.options));
   GOAKT_TRY(const Pid parent, find_here(node_, request.parent));
-  GOAKT_CHECK(check_role_of_child(node_, request));
+  GOAKT_CHECK(check_role_of_child(node_, request, node_.view().self()));
   if (auto child = parent.child(request.name); child && child->is_running())
     return unexpected(errors::actor_already_exists(request.name));
   return spawn_child_from_outside(parent, request.name, std::move(spawn));

@@ -3,6 +3,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/cluster/members/cluster_view.h"
 #include "goakt/node/operations/local_node.h"
 
 #include <optional>
@@ -30,6 +31,12 @@ struct SpawnRequest {
   // The exact name of the new actor: NAME, or PARENT/NAME.
   std::string full_name() const { return parent.empty() ? name : parent + "/" + name; }
 };
+
+// A child runs on `host`, the node of its parent, so no placement checks its role. Error:
+// peer_not_found.
+[[nodiscard]] GOAKT_INTERNAL_API Status check_role_of_child(const LocalNode& node,
+                                                            const SpawnRequest& request,
+                                                            const cluster::Member& host);
 
 // Spawns actors of registered kinds for operators. Thread-safe.
 class GOAKT_INTERNAL_API Spawner {

@@ -59,7 +59,10 @@ SpawnOptions read_plain_options(const Q& query, const SpawnOptions& kind) {
   constexpr bool kIsRecord = std::is_same_v<Q, internalpb::Actor>;
   if (query.has_supervisor())
     options.supervisor = read_supervisor(query.supervisor(), kIsRecord ? kind.supervisor : nullptr);
-  if constexpr (requires { query.role(); }) options.role = query.role();
+  if constexpr (requires { query.role(); })
+    options.role = query.role();
+  else
+    options.role = query.extension().role();
   return options;
 }
 

@@ -145,14 +145,39 @@ tl::expected<bool, ProblemDetails> exists_already(const Request& request,
                  "the actor " + full + " exists" + (kind ? " and is of kind " + *kind : ""));
 }
 
+// Returns the end of the summary of a plan that can stop descendants. Remoting lists only the
+// children of an actor, and not even those while it is suspended.
+std::string descendants_in_plan(const Request& request, const Found& actor, const char* lead) {
+  if (!request.dry_run) return {};
+  const auto children = actor.peer.ask(wire::GetChildren{std::string(name_of(request))});
+  if (children && children->empty()) return {};
+  const std::string known = !children ? "any children"
+                            : children->size() == 1
+                                ? "its child"
+                                : "its " + std::to_string(children->size()) + " children";
+  return lead + known + " with all descendants; the plan is incomplete, as remoting shows no more";
+}
+
+// A GoAkt (Go) node would ignore the role of a child, and only those of members are known.
+Status check_role_of_peer_child(const Request& request, const operations::LocalNode& node,
+                                const operations::SpawnRequest& spawn) {
+  if (const auto member = find_admin_member(node, request.target_node))
+    return operations::check_role_of_child(node, spawn, *member);
+  if (spawn.parent.empty() || spawn.options.role.empty()) return {};
+  return fail(ErrorCode::invalid_argument,
+              "a child has the role of its parent, unless it runs on a goaktd of this cluster");
+}
+
 // A command for an existing actor.
 Prepared plan_command(const Request& request, const operations::LocalNode& node,
                       const std::string& verb, CommandActor::Verb act) {
   auto actor = find_peer_user_actor(request, node);
   if (!actor) return problem(actor.error());
   const std::string name(name_of(request));
-  return PlannedChange{"actor." + verb, name,
-                       "would " + verb + " " + name + " at " + actor->peer.node_name,
+  std::string summary = "would " + verb + " " + name + " at " + actor->peer.node_name;
+  if (act == CommandActor::Verb::restart)
+    summary += descendants_in_plan(request, *actor, ", and may stop ");
+  return PlannedChange{"actor." + verb, name, std::move(summary),
                        [&request, &node, actor = *std::move(actor), name, act]() -> HandlerResult {
                          const Peer peer = peer_at(actor.address, node, kCommandTimeout);
                          if (const Status done = peer.ask(CommandActor{act, name}); !done)
@@ -296,6 +321,8 @@ Prepared spawn_actor(const Request& request, const operations::LocalNode& node,
   }
   if (const Status named = names::check_user_actor(spawn->name); !named)
     return problem(named.error());
+  if (const Status fits = check_role_of_peer_child(request, node, *spawn); !fits)
+    return problem(fits.error());
   const Peer peer = peer_of(request, node);
   const std::string full = spawn->full_name();
   const auto there = exists_already(request, node, peer, *spawn, full);
@@ -332,7 +359,9 @@ Prepared stop_actor(const Request& request, const operations::LocalNode& node) {
     return PlannedChange{"actor.stop", name, "would do nothing: " + name + " does not exist",
                          no_content};
   if (!actor) return problem(actor.error());
-  return PlannedChange{"actor.stop", name, "would stop " + name + " at " + actor->peer.node_name,
+  return PlannedChange{"actor.stop", name,
+                       "would stop " + name + " at " + actor->peer.node_name +
+                           descendants_in_plan(request, *actor, ", and "),
                        [&request, &node, name, address = actor->address]() -> HandlerResult {
                          const Status stopped = operations::stop_and_store(node, address, [&] {
                            return peer_at(address, node, kCommandTimeout)
