@@ -296,6 +296,20 @@ def test_a_cluster_places_declared_actors_explains_what_it_cannot_and_then_rests
         eventually("no thread is left for the declarations", lambda: not any(has_thread_for_declarations(node) for node in nodes))
 
 
+@pytest.mark.parametrize("is_clustered", [False, True])
+def test_only_an_actor_that_has_the_declared_options_is_adopted(folder, is_clustered):
+    with Cluster(folder, 1, DEMO).start(0) if is_clustered else Node(folder, DEMO, NO_DATABASE) as node:
+        node.ready().ctl("spawn", "sum", "--kind", "demo.counter", "--stash", "--supervisor", json.dumps(STOPS_ON_FAILURE))
+        assert ask(node, "sum", ONE)[0] == 200
+        same = counter("sum", stash=True, supervisor=STOPS_ON_FAILURE)
+        assert steps(diff(node, same)) == [("adopt", "sum", False)]
+        for other in (counter("sum", stash=True), {**same, "relocatable": False}, {**same, "stash": False}):
+            assert steps(diff(node, other)) == [("restart", "sum", True)], other
+        assert (put(node, other)[0], count_of(node, "sum")) == (409, 1)
+        assert steps(apply(node, other, query="acceptLosses=true")) == [("restart", "sum", True)]
+        assert count_of(node, "sum") == 0 and not diff(node, other)["differs"]
+
+
 def test_a_cluster_finds_the_running_actors_of_few_and_of_many_declared_names(folder):
     with Cluster(folder, 1, DEMO).start(0) as node:
         node.ready().ctl("spawn", "found", "--kind", "demo.echo")

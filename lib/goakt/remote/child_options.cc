@@ -17,23 +17,32 @@ Result<std::string> encode_child_options(const SpawnOptions& options) {
   return record.SerializeAsString();
 }
 
+Result<SpawnOptions> decode_options(ActorSystem& system, const std::string& bytes,
+                                    const SpawnOptions& kind) {
+  internalpb::Actor record;
+  if (!record.ParseFromString(bytes))
+    return fail(ErrorCode::invalid_argument, "the options of the actor are invalid");
+  SpawnOptions options = read_plain_options(record, kind);
+  for (const internalpb::Dependency& dependency : record.dependencies()) {
+    GOAKT_TRY(auto made, system.make_dependency(dependency.type_name(), dependency.bytea()));
+    options.dependencies.push_back(std::move(made));
+  }
+  return options;
+}
+
 MakeChild child_maker(ActorSystem& system, MakeActor make_actor) {
   return [&system,
           make_actor = std::move(make_actor)](const Descendant& child) -> Result<PreparedSpawn> {
     if (!make_actor) return fail(ErrorCode::type_not_registered);
-    internalpb::Actor record;
-    if (!child.options || !record.ParseFromString(*child.options))
+    if (!child.options)
       return fail(ErrorCode::invalid_argument, "the options of the child are invalid");
     // The crash of a child counts for its top-level actor.
     const std::string top = child.path.substr(0, child.path.find('/'));
     SpawnOptions kind;
     const auto make = [&] { return make_actor(child.kind, kind); };
     GOAKT_TRY(internal::ActorSpec spec, construct_actor(system, top, child.kind, make));
-    SpawnOnOptions requested{.actor = read_plain_options(record, kind)};
-    for (const internalpb::Dependency& dependency : record.dependencies()) {
-      GOAKT_TRY(auto made, system.make_dependency(dependency.type_name(), dependency.bytea()));
-      requested.actor.dependencies.push_back(std::move(made));
-    }
+    SpawnOnOptions requested;
+    GOAKT_TRY(requested.actor, decode_options(system, *child.options, kind));
     return prepare_spawn(std::move(spec), std::move(kind), requested);
   };
 }

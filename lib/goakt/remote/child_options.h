@@ -21,6 +21,12 @@ using MakeActor =
 // Error: that of a dependency that cannot be marshalled.
 GOAKT_INTERNAL_API Result<std::string> encode_child_options(const SpawnOptions& options);
 
+// Also reads ActorRecord::options. `kind` has the options of the actor's kind. Errors:
+// invalid_argument, and those of a dependency.
+GOAKT_INTERNAL_API Result<SpawnOptions> decode_options(ActorSystem& system,
+                                                       const std::string& bytes,
+                                                       const SpawnOptions& kind);
+
 // Returns the function that creates children from the kinds of `make_actor`, which may be empty.
 GOAKT_INTERNAL_API MakeChild child_maker(ActorSystem& system, MakeActor make_actor);
 

@@ -333,6 +333,20 @@ TEST_CASE("a name of two declarations or of another kind, and too many actors, c
   CHECK(describe(model.apply(shop({{"spawned", one("a")}}))) == "adopt spawned;");
 }
 
+TEST_CASE("an actor that runs with other options is restarted instead of adopted") {
+  Model model(1);
+  Observed observed;
+  observed.kinds = {{"other", "a"}, {"same", "a"}};
+  observed.outdated = {"other"};
+  const Submission submission = shop({{"other", one("a")}, {"same", one("a")}});
+  records::Transaction transaction(model.stored);
+  CHECK(describe(submit(submission, observed, model.view(), true, transaction)) ==
+        "restart other!;adopt same;");
+  model.commit(transaction);
+  CHECK((hold_of(model.stored, "other") == Hold::retired));
+  CHECK(!hold_of(model.stored, "same").has_value());
+}
+
 TEST_CASE("of two applies that race, the second is outdated") {
   Model model(1);
   records::Transaction slow(model.stored);

@@ -162,4 +162,14 @@ SpawnOnOptions LocalActors::options_of(const Pid& pid) {
   return options;
 }
 
+std::optional<SpawnOnOptions> LocalActors::options_if_alive(const Pid& pid) const {
+  std::optional<SpawnOnOptions> options;
+  // Under the lock of the name table, because an actor leaves the table before it is destroyed.
+  system_.names.visit(pid.name(), [&](const Cell& cell) {
+    if (&cell == internal::PidAccess::cell(pid) && cell.is(internal::PidAccess::generation(pid)))
+      options = options_of(pid);
+  });
+  return options;
+}
+
 }  // namespace goakt

@@ -8,6 +8,7 @@
 #include "goakt/base/result.h"
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <typeinfo>
@@ -82,6 +83,8 @@ class GOAKT_INTERNAL_API LocalActors {
   // The options with which an actor like this one can be spawned on another node. Call it while the
   // actor starts.
   static SpawnOnOptions options_of(const Pid& pid);
+  // The same at any time. Returns nothing if the actor has stopped.
+  std::optional<SpawnOnOptions> options_if_alive(const Pid& pid) const;
 
  private:
   internal::System& system_;

@@ -81,19 +81,28 @@ std::set<std::string> retire_outdated(const Submission& submission, const Wanted
                                       const Wanted& wanted, const Observed& observed,
                                       records::Transaction& transaction, Changes& changes) {
   std::set<std::string> retired;
+  const auto retire = [&](Action action, const std::string& path, const WantedActor& actor,
+                          const char* reason) {
+    changes.actors.push_back(
+        {action, path, actor.declared().kind, reason, would_lose_state(path, observed)});
+    transaction.put(kHolds, path, Hold::retired);
+    retired.insert(path);
+  };
+  for (const std::string& path : observed.outdated)
+    if (const WantedActor* const actor = wanted.find(path);
+        actor != nullptr && !former.actors.contains(path) &&
+        hold_of(transaction.base(), path) != Hold::retired)
+      retire(Action::restart, path, *actor, "it is running with other options");
   for (const auto& [path, old] : former.actors) {
     const WantedActor* const actor = wanted.find(path);
     if (old.declared().source != submission.source || has_ancestor_in(retired, path) ||
         observed.taken.contains(path) ||
         (actor != nullptr && is_same_actor(old.declared(), actor->declared())))
       continue;
-    changes.actors.push_back(
-        {actor != nullptr ? Action::restart : Action::stop, path,
-         (actor != nullptr ? *actor : old).declared().kind,
-         actor != nullptr ? "its kind or its options change" : "it is no longer declared",
-         would_lose_state(path, observed)});
-    transaction.put(kHolds, path, Hold::retired);
-    retired.insert(path);
+    if (actor != nullptr)
+      retire(Action::restart, path, *actor, "its kind or its options change");
+    else
+      retire(Action::stop, path, old, "it is no longer declared");
   }
   return retired;
 }

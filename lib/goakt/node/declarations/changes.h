@@ -24,8 +24,10 @@ struct Observed {
   // False if a member has not responded.
   bool is_complete = true;
   // The actors, declared or not, that have one of the names_in_doubt(), with their kinds. That of
-  // an actor which waits for a member is empty.
+  // an actor which waits in the database of a standalone node is empty.
   std::map<std::string, std::string> kinds = {};
+  // Those of them that the submission declares with other options than they have.
+  std::set<std::string> outdated = {};
 };
 
 struct Submission {

@@ -226,6 +226,11 @@ std::shared_ptr<ActorDirectory::Names> ActorDirectory::names(std::string_view na
   return shard.names;
 }
 
+bool ActorDirectory::is_relocatable(const std::string& kind) const {
+  const std::shared_ptr<Names> opened = names();
+  return opened && opened->options.is_relocatable(kind);
+}
+
 std::shared_ptr<Store> ActorDirectory::store() const {
   const auto names = this->names();
   return names ? names->options.store : nullptr;

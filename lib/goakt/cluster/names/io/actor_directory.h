@@ -59,6 +59,8 @@ class GOAKT_INTERNAL_API ActorDirectory final : public Directory {
   void close();
   // Returns the store of the options, or null unless the directory is open.
   std::shared_ptr<Store> store() const;
+  // See Options::is_relocatable. False unless the directory is open.
+  bool is_relocatable(const std::string& kind) const;
 
   void claim(const Pid& actor, std::function<void(Status)> done) override;
   void release(std::string_view name) override;

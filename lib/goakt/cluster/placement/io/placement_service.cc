@@ -386,6 +386,18 @@ coro::Task<Result<std::map<std::string, MemberId>>> PlacementService::locate_act
   co_return std::move(places);
 }
 
+coro::Task<Result<std::map<std::string, ActorRecord>>> PlacementService::find_records(
+    std::string name) const {
+  const auto cluster = this->cluster();
+  if (!cluster) co_return fail(ErrorCode::system_shutting_down);
+  GOAKT_CO_TRY(const auto entries, co_await read_actor_entries(cluster->store, name));
+  GOAKT_CO_TRY(const auto records, co_await hosted_records(entries, *cluster));
+  std::map<std::string, ActorRecord> found;
+  for (const auto& [actor, record, member] : records)
+    if (!member.empty() || record.relocatable) found.emplace(actor, record);
+  co_return std::move(found);
+}
+
 coro::Task<Result<std::set<std::string>>> PlacementService::find_exempt(
     const std::vector<PlacedActor>& actors, const std::vector<Host>& hosts,
     remote::SpareLimits limits) const {

@@ -7,6 +7,7 @@
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/move_progress.h"
 #include "goakt/cluster/placement/planner.h"
+#include "goakt/cluster/store/actor_record.h"
 #include "goakt/remote/placement_handler.h"
 
 #include <atomic>
@@ -101,6 +102,8 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   // Returns the member that runs each actor, by name. The id is empty if the actor waits
   // for its relocation. With a name, it returns only that one. Errors: those of the store.
   coro::Task<Result<std::map<std::string, MemberId>>> locate_actors(std::string name = {}) const;
+  // Returns the records of the same actors.
+  coro::Task<Result<std::map<std::string, ActorRecord>>> find_records(std::string name) const;
   // Asks the `hosts` that can move actors which of their `actors` are outside the limits, and
   // returns the names. Errors: those of remoting.
   coro::Task<Result<std::set<std::string>>> find_exempt(const std::vector<PlacedActor>& actors,

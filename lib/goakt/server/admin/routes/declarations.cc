@@ -1,12 +1,18 @@
+#include "goakt/actor/detail/factories.h"
 #include "goakt/actor/ports/local_actors.h"
+#include "goakt/actor/ports/remote.h"
+#include "goakt/actor/system_options.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/formats/counted.h"
 #include "goakt/base/names.h"
+#include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/records/rule_kinds.h"
+#include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/stored/stored_actors.h"
 #include "goakt/node/declarations/desired_state.h"
 #include "goakt/node/operations/lookup.h"
 #include "goakt/node/operations/maintenance.h"
+#include "goakt/remote/child_options.h"
 #include "goakt/server/admin/resources/declarations_document.h"
 #include "goakt/server/admin/resources/declared_status.h"
 #include "goakt/server/admin/resources/recent_records.h"
@@ -18,6 +24,7 @@
 #include <array>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -182,31 +189,97 @@ Result<std::vector<cluster::Host>> hosts_for_declarations(const operations::Loca
   return hosts;
 }
 
-// See Observed::kinds.
-Result<std::map<std::string, std::string>> kinds_of_actors(const std::set<std::string>& names,
-                                                           const operations::LocalNode& node) {
-  std::map<std::string, std::string> kinds;
-  if (names.empty()) return kinds;
+// A top-level actor that has one of the names in doubt.
+struct ExistingActor {
+  std::string kind = {};  // see Observed::kinds
+  // Nothing if this node cannot read them.
+  std::optional<SpawnOnOptions> options = {};
+};
+
+SpawnOptions defaults_of_kind(const std::string& name, const operations::LocalNode& node) {
+  const Kind* const kind = node.kinds().find(name);
+  return kind != nullptr ? kind->defaults : SpawnOptions();
+}
+
+ExistingActor actor_in_record(const cluster::ActorRecord& record,
+                              const operations::LocalNode& node) {
+  auto read =
+      remote::decode_options(node.system(), record.options, defaults_of_kind(record.kind, node));
+  if (!read) return {record.kind};
+  SpawnOnOptions options{.actor = *std::move(read)};
+  options.actor.role = record.role.value_or("");
+  options.actor.relocatable = record.relocatable;
+  if (record.is_singleton) options.singleton = Singleton();
+  return {record.kind, std::move(options)};
+}
+
+Result<std::map<std::string, ExistingActor>> find_existing_actors(
+    const std::set<std::string>& names, const operations::LocalNode& node) {
+  std::map<std::string, ExistingActor> actors;
+  if (names.empty()) return actors;
   if (node.registry() == nullptr) {
     for (const auto& [name, reason] : node.stored().waiting())
-      if (names.contains(name)) kinds[name];
-    for (const Pid& actor : LocalActors(node.system()).top_level_actors())
-      if (names.contains(actor.name())) kinds[actor.name()] = actor.kind();
-    return kinds;
+      if (names.contains(name)) actors[name];
+    const LocalActors local(node.system());
+    for (const Pid& actor : local.top_level_actors())
+      if (names.contains(actor.name()))
+        actors[actor.name()] = ExistingActor{actor.kind(), local.options_if_alive(actor)};
+    return actors;
   }
   const cluster::PlacementService& placement = node.registry()->maintenance.placement();
   const std::set<std::string> whole_registry{std::string()};
   for (const std::string& query : names.size() > kSingleLookups ? whole_registry : names) {
-    const std::size_t known = kinds.size();
-    GOAKT_TRY(const auto located, coro::block_on([&] { return placement.locate_actors(query); }));
-    for (const auto& [name, member] : located)
-      if (names.contains(name)) kinds[name];
-    if (kinds.size() == known) continue;
-    GOAKT_TRY(const auto actors, coro::block_on([&] { return placement.find_actors(query); }));
-    for (const cluster::PlacedActor& actor : actors)
-      if (names.contains(actor.name)) kinds[actor.name] = actor.kind;
+    GOAKT_TRY(const auto found, coro::block_on([&] { return placement.find_records(query); }));
+    for (const auto& [name, record] : found)
+      if (names.contains(name)) actors[name] = actor_in_record(record, node);
   }
-  return kinds;
+  return actors;
+}
+
+// Returns true if the actor has the options with which the declaration would start it. Those that
+// no declaration can set do not count.
+bool has_declared_options(const SpawnOnOptions& actual, const declarations::Declaration& declared,
+                          const operations::LocalNode& node) {
+  Result<SpawnOptions> own = declarations::decode_options(declared.options, node.kinds());
+  if (!own) return false;
+  own->role = declared.role;
+  SpawnOptions wanted = goakt::internal::with_defaults(*own, defaults_of_kind(declared.kind, node));
+  if (const operations::Registry* const registry = node.registry()) {
+    const bool is_singleton = declared.scale == declarations::Scale::singleton;
+    if (is_singleton != actual.singleton.has_value() || wanted.role != actual.actor.role)
+      return false;
+    if (is_singleton) wanted.passivation = Passivation::long_lived();
+    wanted.relocatable =
+        (is_singleton || wanted.relocatable) && registry->directory.is_relocatable(declared.kind);
+  }
+  const CoarseTimespan idle = RemoteAccess(node.system()).options().passivation_timeout;
+  if (!wanted.passivation)
+    wanted.passivation = wanted.long_lived || idle.count() <= 0 ? Passivation::long_lived()
+                                                                : Passivation::time_based(idle);
+  const Result<std::string> expected = declarations::encode_options(wanted);
+  const Result<std::string> found = declarations::encode_options(actual.actor);
+  return expected && found && *expected == *found;
+}
+
+// Sets Observed::kinds and Observed::outdated.
+Status observe_names_in_doubt(SubmittedDocument& submitted, const DeclarationsContext& context,
+                              const operations::LocalNode& node) {
+  declarations::Observed& observed = submitted.observed;
+  const cluster::ClusterView view = node.view();
+  const auto names = declarations::names_in_doubt(submitted.submission, observed, view,
+                                                  context.is_clustered, context.current);
+  GOAKT_TRY(const auto actors, find_existing_actors(names, node));
+  if (actors.empty()) return {};
+  const auto wanted =
+      declarations::wanted_actors(submitted.submission.declarations, view, context.is_clustered);
+  for (const auto& [name, actor] : actors) {
+    observed.kinds[name] = actor.kind;
+    const declarations::WantedActor* const one = wanted.find(name);
+    if (one != nullptr && !actor.kind.empty() &&
+        !(actor.options && has_declared_options(*actor.options, one->declared(), node)))
+      observed.outdated.insert(name);
+  }
+  return {};
 }
 
 OrProblem<void> check_source(const std::string& source) {
@@ -282,11 +355,8 @@ OrProblem<SubmittedDocument> read_submission(const Request& request, const Route
   submitted.document = *std::move(document);
   submitted.accepts_losses = request.dry_run || query_flag(request, "acceptLosses");
   submitted.observed = collect_declared_reports(request, here, node).observed;
-  const auto names = declarations::names_in_doubt(
-      submitted.submission, submitted.observed, node.view(), context.is_clustered, context.current);
-  auto kinds = kinds_of_actors(names, node);
-  if (!kinds) return problem(kinds.error());
-  submitted.observed.kinds = *std::move(kinds);
+  if (const Status seen = observe_names_in_doubt(submitted, context, node); !seen)
+    return problem(seen.error());
   return submitted;
 }
 
