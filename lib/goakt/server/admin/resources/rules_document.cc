@@ -80,6 +80,16 @@ Json section_of_rules(const SharedMap<Rule>& rules) {
 
 // -- Reading
 
+// Returns the name of an actor, or GrainId::text().
+std::string target_in_rules(const std::string& text) {
+  const auto grain = cluster::grain_of_target(text);
+  return grain ? grain->text() : text;
+}
+
+bool is_new_pin(const std::string& name, const Json& node, const PlacementRules& current) {
+  return current.pin_of(target_in_rules(name)) != node.text();
+}
+
 // Parses and validates one JSON document of placement rules. It continues after an error, so that
 // several errors can be reported together.
 class RulesReader {
@@ -138,7 +148,7 @@ class RulesReader {
     const std::string target = read_target(at, name);
     if (rules_.pins.contains(target)) refuse(at, "occurs twice");
     rules_.pins[target] = node;
-    if (context_.current.pin_of(target) == node) return;
+    if (!is_new_pin(name, value, context_.current)) return;
     const auto found = std::ranges::find(context_.actors, target, &cluster::PlacedActor::name);
     const auto actor = found == context_.actors.end() ? cluster::PlacedActor() : *found;
     if (cluster::is_bound_to_oldest(actor, context_.hosts))
@@ -237,12 +247,11 @@ class RulesReader {
     }
   }
 
-  // Returns the name of an actor, or GrainId::text().
   std::string read_target(const std::string& at, const std::string& text) {
     const auto grain = cluster::grain_of_target(text);
     const Status valid = grain ? grain->validate_local() : names::check_user_actor(text);
     if (!valid) refuse(at, "must be the name of an actor, or grain/KIND/NAME");
-    return grain ? grain->text() : text;
+    return target_in_rules(text);
   }
 
   void check_node(const std::string& at, const std::string& node) {
@@ -307,6 +316,13 @@ Json rules_document(const PlacementRules& rules) {
           {"weights", section_of_rules(rules.weights)},
           {"cordons", section_of_rules(rules.cordons)},
           {"schedules", section_of_rules(rules.schedules)}};
+}
+
+bool has_new_pin(const Json& document, const PlacementRules& current) {
+  const Json* const pins = document.find("pins");
+  return pins != nullptr && std::ranges::any_of(pins->members(), [&](const Json::Member& pin) {
+           return is_new_pin(pin.key, pin.value, current);
+         });
 }
 
 OrProblem<PlacementRules> read_rules_document(const Json& document, const RulesContext& context) {

@@ -37,6 +37,9 @@ struct RulesContext {
   bool is_forced = false;
 };
 
+// Only such a pin is checked against RulesContext::actors.
+bool has_new_pin(const Json& document, const cluster::PlacementRules& current);
+
 // Returns the rules and the revision of the document. Problem: invalid_argument.
 OrProblem<cluster::PlacementRules> read_rules_document(const Json& document,
                                                        const RulesContext& context);

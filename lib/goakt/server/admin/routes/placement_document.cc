@@ -2,7 +2,6 @@
 
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/formats/counted.h"
-#include "goakt/cluster/placement/io/placed_grain.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/telemetry/event_log.h"
@@ -12,7 +11,6 @@
 #include "goakt/server/admin/routes/routes.h"
 #include "goakt/server/common/query.h"
 
-#include <algorithm>
 #include <functional>
 #include <utility>
 
@@ -47,21 +45,13 @@ tl::unexpected<ProblemDetails> stale_document(std::uint64_t given, std::uint64_t
                  "run goaktctl placement get -o yaml, and make your changes again");
 }
 
-// Only such a pin is checked against its actor, and finding the actors lists the whole registry.
-bool has_new_pin(const Json& document, const PlacementRules& current) {
-  const Json* const pins = document.find("pins");
-  return pins != nullptr && std::ranges::any_of(pins->members(), [&](const Json::Member& pin) {
-           const auto grain = cluster::grain_of_target(pin.key);
-           return current.pin_of(grain ? grain->text() : pin.key) != pin.value.text();
-         });
-}
-
 Result<RulesContext> collect_rules_context(const Json& document,
                                            operations::Maintenance& maintenance) {
   const cluster::PlacementService& placement = maintenance.placement();
   RulesContext context;
   GOAKT_TRY(context.current, maintenance.rules().read());
   GOAKT_TRY(context.hosts, coro::block_on([&] { return placement.query_members(); }));
+  // Finding the actors lists the whole registry.
   if (has_new_pin(document, context.current)) {
     GOAKT_TRY(context.actors, coro::block_on([&] { return placement.find_actors(); }));
   }
