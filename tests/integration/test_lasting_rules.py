@@ -128,6 +128,17 @@ def test_documents_of_other_tools_and_of_goaktctl_are_applied(folder):
             assert rules(first)["cordons"]["n1"]["reason"] == reason
 
 
+def test_an_apply_names_the_source_of_the_declared_rules_that_it_removes(folder):
+    with Cluster(folder, 1, "--node.name=n1").start(0) as node:
+        node.ready().ctl("apply", "-f", "-", "--source", "shop", stdin="placement: {weights: {n1: 50}}")
+        assert "warning" not in apply(node, node.ctl("api", "/v1/placement-rules"))
+        assert "placement get -o yaml" in apply(node, node.ctl("placement", "get", "-o", "json"), code=2)
+        warning = "warning: this overrides what the source shop has declared, until its next apply: weight/n1\n"
+        for flag in ("--dry-run", "--yes"):
+            assert warning in apply(node, "pins: {}", flag)
+        assert rules(node)["weights"] == {}
+
+
 def test_documents_are_checked_and_no_change_is_lost(folder):
     with named_pair(folder) as (first, second):
         empty = rules(first)

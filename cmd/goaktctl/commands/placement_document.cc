@@ -60,6 +60,11 @@ int apply_placement_rules(Session& session, const std::string& file, bool is_for
   const auto files = DocumentFiles::read({file});
   if (!files) return session.usage(files.error().message());
   Json rules = files->value();
+  // That list describes weights, cordons and schedules only in words, so they would be lost.
+  if (rules.find("items") != nullptr)
+    return session.usage("this list, as from placement get -o json, is only a summary of the rules",
+                         "get the document with: goaktctl placement get -o yaml, or as JSON with: "
+                         "goaktctl api /v1/placement-rules");
 
   int exit = Exit::ok;
   const auto current = session.get("/v1/placement-rules?fields=revision", exit);
@@ -86,6 +91,8 @@ int apply_placement_rules(Session& session, const std::string& file, bool is_for
   const auto plan = Session::parse(answer);
   if (!plan) return report(plan.error());
   if (const auto planned = session.print_plan(*answer)) return *planned;
+  for (const Json& warning : plan->items("detail.warnings"))
+    session.info("warning: " + printable(warning.text()));
   if (const auto refused = confirm_rule_removals(session, plan->items("detail.rules")))
     return *refused;
 

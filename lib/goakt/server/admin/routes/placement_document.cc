@@ -2,6 +2,7 @@
 
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/formats/counted.h"
+#include "goakt/node/declarations/declaration.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/telemetry/event_log.h"
@@ -12,7 +13,10 @@
 #include "goakt/server/common/query.h"
 
 #include <functional>
+#include <map>
+#include <string>
 #include <utility>
+#include <vector>
 
 // Routes that read and replace all placement rules at once.
 
@@ -32,6 +36,25 @@ HandlerResult get_rules_document(const Request&, const operations::Registry& reg
 
 Json rule_differences_json(const RuleDifferences& changes) {
   return {{"rules", differences_json(changes)}};
+}
+
+// Adds a warning for each source whose declared rules would be removed or changed.
+Json planned_rules_json(const RuleDifferences& changes, const records::Snapshot& snapshot) {
+  std::map<std::string, std::string> declared;  // by source
+  for (const PlacementRules::Difference& change : changes) {
+    const auto source = snapshot.get(declarations::kRuleSources, change.rule);
+    if (!source || change.before.empty()) continue;
+    std::string& listed = declared[source->value];
+    listed += (listed.empty() ? "" : ", ") + PlacementRules::shown_key(change.rule);
+  }
+  std::vector<std::string> warnings;
+  warnings.reserve(declared.size());
+  for (const auto& [source, listed] : declared)
+    warnings.push_back("this overrides what the source " + source +
+                       " has declared, until its next apply: " + listed);
+  Json json = rule_differences_json(changes);
+  if (!warnings.empty()) json.set("warnings", Json(warnings));
+  return json;
 }
 
 std::string rule_count_text(const RuleDifferences& changes) {
@@ -91,7 +114,7 @@ Prepared put_rules_document(const operations::LocalNode& node, const schema::Cur
                        [rules = *wanted, &node, &events] {
                          return commit_document(node, events, std::bind_front(fill_rules, rules));
                        },
-                       rule_differences_json(changes)};
+                       planned_rules_json(changes, node.records().cached())};
   if (request.dry_run && !query_flag(request, "skipPlan"))
     describe_rule_change(context->current, *wanted, node, change);
   return change;
