@@ -89,12 +89,12 @@ def test_many_stops_are_few_requests_and_few_audit_lines_that_name_each_actor(fo
         assert len(node.log().splitlines()) - lines_before <= 3 * len(sent) + 10
 
 
-def test_the_audit_log_names_the_actor_that_a_spawn_creates(folder):
+def test_the_audit_log_names_the_actor_of_a_spawn(folder):
     with Node(folder, "--demo.kinds=true") as node:
         node.ready().ctl("spawn", "shop", "--kind", "demo.echo")
         node.ctl("spawn", "till", "--kind", "demo.echo", "--parent", "shop")
         assert request(node, "POST", "/v1/actors", {"name": "no kind"})[0] == 400
-        becomes(lambda: [(line["spawned"], line["status"]) for line in node.lines("request")], [("shop", 201), ("shop/till", 201), ("", 400)])
+        becomes(lambda: [(line["actor"], line["status"]) for line in node.lines("request")], [("shop", 201), ("shop/till", 201), ("", 400)])
         spawn_many(node, "ab")
         becomes(lambda: audited_targets(node), ["POST /v1/actors a 201", "POST /v1/actors b 201"])
 

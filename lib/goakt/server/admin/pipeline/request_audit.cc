@@ -34,8 +34,8 @@ std::string audited_query(const Request& request) {
   return text;
 }
 
-// Returns the path of the actor that a spawn may have created, as one word, or else nothing. Only
-// its body has that name. The body of a request that was rejected may hold anything.
+// Returns the path of the actor that a spawn asks for, as one word, or else nothing. Only its body
+// has that name. The body of a request that was rejected may hold anything.
 std::string audited_spawn(const Request& request, int status) {
   // A request can also fail before its body has been checked.
   constexpr std::size_t kMaxPath = 4 << 10;
@@ -104,7 +104,7 @@ void RequestAudit::write(const Entry& entry, std::size_t max_text) const {
   const Request& request = entry.request;
   const auto cut = [max_text](std::string_view text) { return text.substr(0, max_text); };
   const std::string query = audited_query(request);
-  const std::string spawned = audited_spawn(request, entry.status);
+  const std::string actor = audited_spawn(request, entry.status);
   log_.log().info(
       "request",
       {{"requestId", cut(request.request_id)},
@@ -114,7 +114,7 @@ void RequestAudit::write(const Entry& entry, std::size_t max_text) const {
        {"method", cut(request.method)},
        {"path", cut(request.path)},
        {"query", cut(query)},
-       {"spawned", cut(spawned)},
+       {"actor", cut(actor)},
        {"node", entry.node},
        {"toDc", request.target_datacenter},
        {"status", entry.status},
