@@ -101,7 +101,7 @@ Command passivate_command() {
       .summary = "Passivate actors and grains now; the next message activates a grain again",
       .http = "POST /v1/actors/{name}/passivate, POST /v1/grains/{kind}/{name}/deactivate",
       .examples = {"goaktctl passivate order-7", "goaktctl passivate cart/4711",
-                   "goaktctl ls --grains --kind cart -o name | xargs goaktctl passivate "
+                   "goaktctl ls --grains --kind cart -o name | xargs -r goaktctl passivate "
                    "--if-exists",
                    "goaktctl passivate order-7 --pause"},
       .flags = {receivers_argument(o->names),

@@ -414,7 +414,7 @@ Command actor_stop_command() {
       .noun = "stop",
       .summary = "Stop actors and their children",
       .http = "DELETE /v1/actors/{name}",
-      .examples = {"goaktctl stop order-7", "goaktctl ls tmp- -o name | xargs goaktctl stop -y",
+      .examples = {"goaktctl stop order-7", "goaktctl ls tmp- -o name | xargs -r goaktctl stop -y",
                    "goaktctl ls tmp- -o name | goaktctl stop -y -f -"},
       .flags = {{"NAME", &o->names, "names of actors, also in the form actor/NAME", false,
                  "@actor"},
@@ -473,11 +473,12 @@ std::vector<Command> actor_commands() {
                   .http = "POST /v1/actors/{name}/suspend",
                   .examples = {"goaktctl suspend order-7"}},
                  "/suspend"),
-      with_names({.noun = "reinstate",
-                  .summary = "Reinstate suspended actors",
-                  .http = "POST /v1/actors/{name}/reinstate",
-                  .examples = {"goaktctl ls --state suspended -o name | xargs goaktctl reinstate"}},
-                 "/reinstate"),
+      with_names(
+          {.noun = "reinstate",
+           .summary = "Reinstate suspended actors",
+           .http = "POST /v1/actors/{name}/reinstate",
+           .examples = {"goaktctl ls --state suspended -o name | xargs -r goaktctl reinstate"}},
+          "/reinstate"),
   };
 }
 

@@ -168,7 +168,7 @@ Command replay_command() {
       .http = "POST /v1/deadletters/replay",
       .examples =
           {"goaktctl deadletter replay 17 18",
-           "goaktctl deadletter list --to order-7 -o name | xargs goaktctl deadletter replay"},
+           "goaktctl deadletter list --to order-7 -o name | xargs -r goaktctl deadletter replay"},
       .flags = {{"ID", ids.get(), "ids of dead letters; see goaktctl deadletter list", true,
                  "@deadletter"}},
       .run = [ids](Session& session) -> int {

@@ -59,7 +59,7 @@ constexpr const char* kFilters =
     "match:\n\n"
     "  kind=order  kind!=x  name~^ord  node=...  state=suspended  metrics.mailbox>1000\n\n"
     "  goaktctl ls -l 'kind=order,metrics.mailbox>1000'\n"
-    "  goaktctl ls -l 'state=suspended' -o name | xargs goaktctl reinstate\n";
+    "  goaktctl ls -l 'state=suspended' -o name | xargs -r goaktctl reinstate\n";
 
 constexpr const char* kJson =
     "With -o json, every command prints JSON: an object for a single thing, {\"items\": [...]}\n"
