@@ -1,6 +1,7 @@
 #include "goakt/node/declarations/declaration.h"
 
 #include "goakt/actor/extension.h"
+#include "goakt/actor/ports/supervisor_rules.h"
 #include "goakt/base/formats/type_names.h"
 #include "goakt/cluster/records/codec.h"
 
@@ -17,8 +18,7 @@ struct StoredSupervisor {
   SupervisionStrategy strategy = SupervisionStrategy::one_for_one;
   std::uint32_t max_retries = 0;
   std::optional<std::int64_t> window_ns = {};
-  // The rule for all errors comes first, because it removes those before it.
-  std::vector<std::pair<std::string, Directive>> rules = {};
+  SupervisorRules rules = {};
 };
 
 void record_fields(records::Is<StoredSupervisor> auto& supervisor, auto field) {
@@ -54,9 +54,7 @@ void record_fields(records::Is<StoredOptions> auto& options, auto field) {
 StoredSupervisor store_supervisor(const Supervisor& supervisor) {
   StoredSupervisor stored{supervisor.strategy(), supervisor.max_retries()};
   if (supervisor.timeout().count() >= 0) stored.window_ns = supervisor.timeout().count();
-  if (const auto any = supervisor.directive_for("*")) stored.rules.emplace_back("*", *any);
-  for (const auto& [error, directive] : supervisor.directives())
-    stored.rules.emplace_back(error, directive);
+  stored.rules = rules_of_supervisor(supervisor);
   return stored;
 }
 

@@ -1,5 +1,6 @@
 #include "goakt/remote/internal/actor_spec.h"
 
+#include "goakt/actor/ports/supervisor_rules.h"
 #include "goakt/remote/wire/durations.h"
 
 #include <algorithm>
@@ -66,18 +67,14 @@ void write_supervisor(const Supervisor& supervisor, internalpb::SupervisorSpec& 
                       : internalpb::SUPERVISOR_STRATEGY_ONE_FOR_ONE);
   to.set_max_retries(supervisor.max_retries());
   wire::set_duration(*to.mutable_timeout(), supervisor.timeout());
-  const auto add_rule = [&](const std::string& error_type, Directive directive) {
+  // That field excludes other rules.
+  if (const auto any = supervisor.directive_for("*"); any && supervisor.directives().empty())
+    return to.set_any_error_directive(directive_of(*any));
+  for (const auto& [error_type, directive] : rules_of_supervisor(supervisor)) {
     internalpb::SupervisorDirectiveRule& rule = *to.add_directives();
     rule.set_error_type(error_type);
     rule.set_directive(directive_of(directive));
-  };
-  if (const auto any = supervisor.directive_for("*")) {
-    if (supervisor.directives().empty()) return to.set_any_error_directive(directive_of(*any));
-    // That field excludes other rules. This rule comes first, because it removes those before it.
-    add_rule("*", *any);
   }
-  for (const auto& [error_type, directive] : supervisor.directives())  // sorted by type
-    add_rule(error_type, directive);
 }
 
 std::shared_ptr<const Supervisor> read_supervisor(const internalpb::SupervisorSpec& from,

@@ -1,5 +1,6 @@
 #include "goakt/server/admin/resources/spawn_body.h"
 
+#include "goakt/actor/ports/supervisor_rules.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/datacenter/selection.h"
 #include "goakt/cluster/placement/host.h"
@@ -39,8 +40,7 @@ std::shared_ptr<const Supervisor> read_supervisor(const std::string& text, Field
   if (retries)
     supervisor->retry(static_cast<std::uint32_t>(*retries),
                       std::chrono::milliseconds(window.value_or(60'000)));
-  // They are added last, because the rule for all other errors removes those before it.
-  std::vector<std::pair<std::string, Directive>> exceptions;
+  SupervisorRules rules;
   for (const std::string& entry : fields.raws("directives").value_or(std::vector<std::string>())) {
     const auto rule = Json::parse(entry);
     if (!rule || !rule->is_object()) {
@@ -57,12 +57,10 @@ std::shared_ptr<const Supervisor> read_supervisor(const std::string& text, Field
                                 : *word == "resume"  ? Directive::resume
                                 : *word == "restart" ? Directive::restart
                                                      : Directive::escalate;
-    if (error == "*")
-      supervisor->any_error(directive);
-    else
-      exceptions.emplace_back(error, directive);
+    rules.emplace_back(error, directive);
   }
-  for (const auto& [error, directive] : exceptions) supervisor->directive(error, directive);
+  for (const auto& [error, directive] : in_applicable_order(std::move(rules)))
+    supervisor->directive(error, directive);
   for (const FieldError& wrong : fields.finish())
     enclosing.add_error("supervisor" + wrong.pointer, wrong.detail);
   return supervisor;
