@@ -47,37 +47,6 @@ struct SlowSearch final : OtherClusters {
   std::function<void(Result<Address>)> finish;
 };
 
-// Has a route in use for each name, and takes the tells that are sent through it.
-struct HoldingDirectory final : Directory {
-  void claim(const Pid&, std::function<void(Status)> done) override { done({}); }
-
-  void release(std::string_view) override {}
-
-  void resolve(std::string_view, std::function<void(Result<Pid>)> done) override {
-    done(fail(ErrorCode::actor_not_found));
-  }
-
-  Result<Pid> handle_of(std::string_view) override { return fail(ErrorCode::actor_not_found); }
-
-  void forget_node(std::string_view) override {}
-
-  std::optional<Status> tell_as_before(std::string_view, Message&) override {
-    ++tells;
-    return Status();
-  }
-
-  bool is_routing(std::string_view) override { return true; }
-
-  bool may_hold_messages(std::string_view) override {
-    ++questions;
-    return holds;
-  }
-
-  std::atomic<bool> holds{true};
-  std::atomic<int> questions{0};
-  std::atomic<int> tells{0};
-};
-
 // The directory of a node that is a member.
 struct Member {
   Member() {
@@ -198,35 +167,6 @@ TEST_CASE("a route is evicted unless it has messages in transit") {
   const auto idle = send("never");
   CHECK(remote::eventually([&] { return idle.expired(); }));
   CHECK_FALSE(busy.expired());
-}
-
-TEST_CASE("local senders use the route to a new actor for as long as it holds messages") {
-  const auto time = std::make_shared<FakeClock>();
-  const auto directory = std::make_shared<HoldingDirectory>();
-  SystemOptions options;
-  options.clock = time;
-  const auto made =
-      RemoteAccess::create_system("sys", std::move(options), {.directory = directory});
-  REQUIRE(made);
-  ActorSystem& system = **made;
-  REQUIRE(system.start());
-  const auto ignore = [](ReceiveContext&) { return Status(); };
-  REQUIRE(system.spawn_function("a", ignore, {.long_lived = true}));
-  const auto is_routed = [&] {
-    const int before = directory->tells;
-    REQUIRE(system.tell("a", Watch()));
-    return directory->tells != before;
-  };
-  REQUIRE(remote::eventually([&] {
-    time->advance(1s);
-    return directory->questions >= 2;
-  }));
-  CHECK(is_routed());
-  directory->holds = false;
-  CHECK(remote::eventually([&] {
-    time->advance(1s);
-    return !is_routed();
-  }));
 }
 
 TEST_CASE("other datacenters are searched only for names that are not found") {

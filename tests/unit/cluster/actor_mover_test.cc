@@ -530,12 +530,11 @@ TEST_CASE_FIXTURE(Trio, "tells keep their order if the old node has some for lon
   REQUIRE(eventually([&] { return flushes() > 0; }));
   // The first flush times out.
   REQUIRE(eventually([&] { return flushes() > 1 || !c.directory->is_resolving(); }));
-  CHECK(c.directory->may_hold_messages("x"));
+  CHECK(c.directory->is_resolving());
   b.script.before_start.open();
   REQUIRE(moved.get());
   await_handled(total());
   CHECK(count() == 611);
-  CHECK(eventually([&] { return !c.directory->may_hold_messages("x"); }));
 }
 
 TEST_CASE_FIXTURE(Trio, "a former node that does not respond to a flush does not block a name") {

@@ -29,10 +29,6 @@ std::string_view route_name(std::string_view name, const Result<Pid>& local) {
   return without_root(local ? exact_name(name) : name);
 }
 
-void end_arrival(Cell& cell) {
-  cell.flags.fetch_and(~std::uint32_t{kArrived}, std::memory_order_relaxed);
-}
-
 }  // namespace
 
 Result<Pid> ClusterNames::find_here(std::string_view name) const {
@@ -124,20 +120,16 @@ void ClusterNames::claim(Cell& cell, CompletionPtr claimed) {
 // The address of a new actor may have belonged to one that has moved away. Local senders use the
 // route of its name for as long as they could overtake earlier messages.
 void ClusterNames::on_started(Cell& cell, bool has_moved_here) {
+  // Longer than a route remembers the messages that were sent to an earlier node, and then waits
+  // for them.
+  constexpr auto kArrivalTime = std::chrono::seconds(50);
+  constexpr auto end_arrival = [](Cell& arrived) {
+    arrived.flags.fetch_and(~std::uint32_t{kArrived}, std::memory_order_relaxed);
+  };
   forwarders_of(system_).forget(cell.name());
   // The actor is running, so a route that is idle now will hold no message.
   if (!has_moved_here && !directory_.is_routing(cell.name())) return end_arrival(cell);
-  end_arrival_later(cell);
-}
-
-void ClusterNames::end_arrival_later(Cell& cell) {
-  // Longer than a route remembers the messages that it has sent to an earlier node.
-  constexpr auto kArrivalTime = std::chrono::seconds(30);
-  const auto check = [this](Cell& arrived) {
-    if (directory_.may_hold_messages(arrived.name())) return end_arrival_later(arrived);
-    end_arrival(arrived);
-  };
-  system_.timers.after(kArrivalTime, [check, pid = pid_of(cell)] { post(pid, check); });
+  system_.timers.after(kArrivalTime, [end_arrival, pid = pid_of(cell)] { post(pid, end_arrival); });
 }
 
 void ClusterNames::release(Cell& cell) {

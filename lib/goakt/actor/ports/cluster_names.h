@@ -37,7 +37,6 @@ class ClusterNames final : public NameHooks {
   bool needs_directory(std::string_view name, const Result<Pid>& local) const;
   // Blocks.
   Result<Pid> find_elsewhere(std::string_view name, NameUse use);
-  void end_arrival_later(Cell& cell);
 
   System& system_;
   Directory& directory_;

@@ -89,10 +89,6 @@ class Directory {
   // Returns true if messages that this node has sent to the name may still wait or travel.
   virtual bool is_routing(std::string_view /*name*/) { return false; }
 
-  // Returns false only if no message that this node has sent by name to that top-level actor or to
-  // one of its descendants waits here for its route.
-  virtual bool may_hold_messages(std::string_view /*top*/) { return false; }
-
   // Returns true if the node, HOST:PORT, is a member of the cluster now.
   virtual bool is_member(std::string_view /*node*/) { return false; }
 

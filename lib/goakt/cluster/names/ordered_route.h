@@ -219,19 +219,19 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
     }
   }
 
-  // Waits for as long as the former node reports that it still has earlier messages. Any other
-  // error ends the wait, so that a failed node cannot block a name. Routes cannot wait in a circle:
-  // the address at which a forwarder has found its actor leads to that actor or a newer forwarder.
+  // Waits while the former node reports that it still has earlier messages. Any other error ends
+  // the wait, and so does kMaxTravelTime, because that node may be unable to pass them on.
   coro::Task<Status> flush_former(coro::Strand& strand, Receiver former) {
     const TimePoint began = strand.now();
-    for (;;) {
+    for (Duration waited{};;) {
       // Each flush queues up anew, and other senders can keep that queue long.
-      const Duration timeout = std::max<Duration>(kRelocationWait, strand.now() - began);
+      const Duration timeout = std::max(kRelocationWait, std::min(waited, kMaxTravelTime - waited));
       auto attempt =
           strand.call<void>(std::bind_front(&OrderedRoute::send_flush, this, former, timeout));
       Status flushed = co_await attempt;
+      waited = strand.now() - began;
       if (flushed || !flushed.error().is(ErrorCode::remote_send_backpressure) ||
-          !can_forward(former))
+          waited >= kMaxTravelTime || !can_forward(former))
         co_return std::move(flushed);
       co_await strand.sleep(kMaxLookupInterval);
     }

@@ -356,11 +356,6 @@ bool ActorDirectory::is_routing(std::string_view name) {
   return names && names->routes().is_in_use(std::string(name));
 }
 
-bool ActorDirectory::may_hold_messages(std::string_view top) {
-  const auto names = this->names(top);
-  return names && names->resolver().held_for(top) != 0;
-}
-
 bool ActorDirectory::is_member(std::string_view node) {
   const auto names = this->names();
   return names && names->resolver().registry().is_member(NodeAddress(node));

@@ -73,7 +73,6 @@ class GOAKT_INTERNAL_API ActorDirectory final : public Directory {
   [[nodiscard]] Status tell(std::string_view name, Message& message) override;
   std::optional<Status> tell_as_before(std::string_view name, Message& message) override;
   bool is_routing(std::string_view name) override;
-  bool may_hold_messages(std::string_view top) override;
   bool is_member(std::string_view node) override;
   void forget_node(std::string_view node) override;
   void forget_name(std::string_view name) override;

@@ -114,11 +114,6 @@ class NameResolver {
   // The number of messages that the routes of forwarders hold, or the other routes.
   std::atomic<std::int64_t>& held(bool by_forwarders) { return held_[by_forwarders ? 1 : 0]; }
 
-  // The part of held(false) that is for the tree of that top-level actor. Trees share the counters.
-  std::atomic<std::int64_t>& held_for(std::string_view top) {
-    return held_for_trees_[std::hash<std::string_view>()(top) % held_for_trees_.size()];
-  }
-
  private:
   using TopLevelSearch = Search (NameResolver::*)(std::string name) const;
 
@@ -144,7 +139,6 @@ class NameResolver {
   const std::shared_ptr<Registry> registry_;
   const std::shared_ptr<OtherClusters> others_;
   std::array<std::atomic<std::int64_t>, 2> held_{};
-  std::array<std::atomic<std::int64_t>, 1024> held_for_trees_{};
 };
 
 }  // namespace goakt::cluster

@@ -88,11 +88,6 @@ NamedRoute::Hold NamedRoute::hold_sender_of(const Message& message) {
   return hold_sender(resolver_->runtime().system(), message);
 }
 
-void NamedRoute::on_held(std::int64_t change) {
-  resolver_->held(is_of_forwarder()) += change;
-  if (!is_of_forwarder()) resolver_->held_for(name_.top) += change;
-}
-
 // Remoting has dropped the cached address. Asks have no order, so this one need not join the queue.
 void NamedRoute::ask_again(Message ask) {
   resolver_->start(

@@ -67,7 +67,7 @@ class NamedRoute final : public RemoteRoute, public OrderedRoute<Message, Receiv
 
   Hold hold_sender_of(const Message& message) override;
 
-  void on_held(std::int64_t change) override;
+  void on_held(std::int64_t change) override { resolver_->held(is_of_forwarder()) += change; }
 
   NameResolver::Search search_for(NameResolver::Proof proof) const;
   void ask_again(Message ask);
