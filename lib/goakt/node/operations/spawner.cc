@@ -63,6 +63,11 @@ bool may_exist(const SpawnRequest& request, const Error& error) {
          (request.if_absent && error.is(ErrorCode::no_eligible_node));
 }
 
+Status check_role_here(const LocalNode& node, const SpawnRequest& request) {
+  const cluster::ClusterView view = node.view();
+  return check_role_of_child(node, request, view.self());
+}
+
 }  // namespace
 
 Status check_role_of_child(const LocalNode& node, const SpawnRequest& request,
@@ -92,7 +97,7 @@ Result<std::optional<Pid>> Spawner::try_spawn(const SpawnRequest& request) const
   if (!has_place && !may_exist(request, has_place.error()))
     return unexpected(std::move(has_place).error());
   if (!request.parent.empty()) GOAKT_CHECK(find_here(node_, request.parent));
-  GOAKT_CHECK(check_role_of_child(node_, request, node_.view().self()));
+  GOAKT_CHECK(check_role_here(node_, request));
   auto existing = find_existing(request);
   if (existing) {
     existing = accept_existing(request, *existing);
@@ -117,7 +122,7 @@ Result<Pid> Spawner::spawn_here(const SpawnRequest& request) const {
     return internal::spawn_from_spec(node_.system(), request.name, std::move(spawn.spec),
                                      std::move(spawn.options));
   GOAKT_TRY(const Pid parent, find_here(node_, request.parent));
-  GOAKT_CHECK(check_role_of_child(node_, request, node_.view().self()));
+  GOAKT_CHECK(check_role_here(node_, request));
   if (auto child = parent.child(request.name); child && child->is_running())
     return unexpected(errors::actor_already_exists(request.name));
   return spawn_child_from_outside(parent, request.name, std::move(spawn));

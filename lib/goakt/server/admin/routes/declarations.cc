@@ -236,10 +236,12 @@ Result<std::map<std::string, ExistingActor>> find_existing_actors(
   return actors;
 }
 
-// Returns true if the actor has the options with which the declaration would start it. Those that
-// no declaration can set do not count.
-bool has_declared_options(const SpawnOnOptions& actual, const declarations::Declaration& declared,
-                          const operations::LocalNode& node) {
+// Returns true if the declaration would start the actor with other options. Those that no
+// declaration can set do not count. In doubt it returns false, because a restart loses state.
+bool has_other_options(SpawnOnOptions actual, const declarations::Declaration& declared,
+                       const operations::LocalNode& node) {
+  // Without the kind, this node does not know its defaults.
+  if (node.kinds().find(declared.kind) == nullptr) return false;
   Result<SpawnOptions> own = declarations::decode_options(declared.options, node.kinds());
   if (!own) return false;
   own->role = declared.role;
@@ -247,18 +249,23 @@ bool has_declared_options(const SpawnOnOptions& actual, const declarations::Decl
   if (const operations::Registry* const registry = node.registry()) {
     const bool is_singleton = declared.scale == declarations::Scale::singleton;
     if (is_singleton != actual.singleton.has_value() || wanted.role != actual.actor.role)
-      return false;
+      return true;
     if (is_singleton) wanted.passivation = Passivation::long_lived();
     wanted.relocatable =
         (is_singleton || wanted.relocatable) && registry->directory.is_relocatable(declared.kind);
   }
-  const CoarseTimespan idle = RemoteAccess(node.system()).options().passivation_timeout;
+  const SystemOptions& system = RemoteAccess(node.system()).options();
+  for (auto* const supervisor : {&wanted.supervisor, &actual.actor.supervisor})
+    if (!*supervisor)
+      *supervisor = system.default_supervisor ? system.default_supervisor
+                                              : std::make_shared<const Supervisor>();
+  const CoarseTimespan idle = system.passivation_timeout;
   if (!wanted.passivation)
     wanted.passivation = wanted.long_lived || idle.count() <= 0 ? Passivation::long_lived()
                                                                 : Passivation::time_based(idle);
   const Result<std::string> expected = declarations::encode_options(wanted);
   const Result<std::string> found = declarations::encode_options(actual.actor);
-  return expected && found && *expected == *found;
+  return expected && found && *expected != *found;
 }
 
 // Sets Observed::kinds and Observed::outdated.
@@ -275,8 +282,7 @@ Status observe_names_in_doubt(SubmittedDocument& submitted, const DeclarationsCo
   for (const auto& [name, actor] : actors) {
     observed.kinds[name] = actor.kind;
     const declarations::WantedActor* const one = wanted.find(name);
-    if (one != nullptr && !actor.kind.empty() &&
-        !(actor.options && has_declared_options(*actor.options, one->declared(), node)))
+    if (one != nullptr && actor.options && has_other_options(*actor.options, one->declared(), node))
       observed.outdated.insert(name);
   }
   return {};
