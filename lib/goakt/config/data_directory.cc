@@ -40,9 +40,12 @@ bool has_default_sqlite_file(const Settings& settings) {
   return settings.get(kStateEngine) == "sqlite" && settings.get(kStateSqlitePath).empty();
 }
 
+bool is_alone_on_default_file(const Settings& settings) {
+  return has_default_sqlite_file(settings) && !topology_of(settings).is_cluster;
+}
+
 bool has_private_database(const Settings& settings) {
-  return !shares_data_directory(settings) && !topology_of(settings).is_cluster &&
-         has_default_sqlite_file(settings);
+  return is_alone_on_default_file(settings) && !shares_data_directory(settings);
 }
 
 }  // namespace goakt::config

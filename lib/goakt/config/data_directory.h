@@ -21,7 +21,10 @@ GOAKT_INTERNAL_API bool shares_data_directory(const Settings& settings);
 // Returns true if the settings name no other database than state.db in the data directory.
 GOAKT_INTERNAL_API bool has_default_sqlite_file(const Settings& settings);
 
-// Returns true if the node is standalone, and its database is state.db in a directory of its own.
+// Returns true if, in addition, the node is standalone.
+GOAKT_INTERNAL_API bool is_alone_on_default_file(const Settings& settings);
+
+// Returns true if, in addition, no other program shares the directory.
 GOAKT_INTERNAL_API bool has_private_database(const Settings& settings);
 
 }  // namespace goakt::config

@@ -36,8 +36,7 @@ Uuid read_store_id(const std::filesystem::path& file) {
 KnownStore::KnownStore(const config::Settings& settings, Logger log)
     : log_(std::move(log)),
       relies_on_memory_(settings.get(config::kStateStoreId) == "auto"),
-      is_in_data_directory_(config::has_default_sqlite_file(settings) &&
-                            !config::topology_of(settings).is_cluster),
+      is_in_data_directory_(config::is_alone_on_default_file(settings)),
       file_(file_of_store_id(settings)),
       id_(Uuid::parse(settings.get(config::kStateStoreId)).value_or(read_store_id(file_))) {}
 

@@ -1,9 +1,9 @@
 #include "goakt/server/daemon/data_directory.h"
 
 #include "goakt/base/host_port.h"
+#include "goakt/config/auto_values.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
-#include "goakt/config/topology.h"
 #include "goakt/node/state_engine.h"
 
 #include <cerrno>
@@ -25,14 +25,10 @@ Status check_writable(const std::string& path, const std::filesystem::path& writ
   return fail(ErrorCode::internal, "data.dir: \"" + path + "\" cannot be written: " + why);
 }
 
-bool is_alone_on_default_file(const config::Settings& settings) {
-  return config::has_default_sqlite_file(settings) && !config::topology_of(settings).is_cluster;
-}
-
 // Two standalone nodes on one state.db would both run its actors.
 bool requires_data_directory(const config::Settings& settings, const Kinds& kinds) {
   return settings.get(config::kDataDir) != "auto" ||
-         (is_alone_on_default_file(settings) && node::needs_state_engine(settings, kinds));
+         (config::is_alone_on_default_file(settings) && node::needs_state_engine(settings, kinds));
 }
 
 Result<DirectoryLock> lock_data_directory(const std::string& path) {
@@ -63,15 +59,19 @@ Result<DirectoryLock> move_to_subdirectory(const std::filesystem::path& own, Com
                                            config::Settings& settings, const Kinds& kinds,
                                            const Logger& log) {
   auto lock = lock_data_directory(own.string());
+  // The previous process frees its port before its lock.
+  if (!lock && !config::is_auto(settings, config::kAdminListen) &&
+      prepare_data_directory(own.string()))
+    return lock;
   if (!lock) {
     log.warn("this node will not keep its spawned actors; set data.dir",
              {{"reason", lock.error().message()}});
     return DirectoryLock();
   }
-  // Release 3.1 has saved replicated data in the shared directory.
+  // Migrates the replicated data that release 3.1 has saved in the shared directory.
   const std::string snapshot = config::replicated_data_file(settings);
   if (std::error_code ignored; !std::filesystem::exists(own / "state.db", ignored))
-    std::filesystem::copy_file(own.parent_path() / snapshot, own / snapshot, ignored);
+    std::filesystem::rename(own.parent_path() / snapshot, own / snapshot, ignored);
   // A preset lets a reload notice a new data.dir in a file, but would yield to an explicit "auto".
   auto& values = settings.is_default(config::kDataDir) ? line.presets : line.flags;
   values.emplace_back("data.dir", own.string());
@@ -115,7 +115,7 @@ Result<DirectoryLock> make_data_directory(CommandLine& line, config::Settings& s
   const auto own = subdirectory_of_node(settings);
   const auto take = [&]() -> Result<DirectoryLock> {
     if (requires_data_directory(settings, kinds)) return lock_data_directory(path);
-    if (!own || !is_alone_on_default_file(settings)) return DirectoryLock();
+    if (!own || !config::is_alone_on_default_file(settings)) return DirectoryLock();
     return move_to_subdirectory(*own, line, settings, kinds, log);
   };
   auto lock = take();
