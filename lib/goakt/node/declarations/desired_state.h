@@ -41,7 +41,7 @@ struct Wanted {
   std::string beyond_limit = {};
 
   // Returns null if there is none.
-  const WantedActor* find(const std::string& path) const;
+  GOAKT_INTERNAL_API const WantedActor* find(const std::string& path) const;
 };
 
 GOAKT_INTERNAL_API Declarations declarations_in(const records::Snapshot& snapshot);
