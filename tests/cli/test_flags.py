@@ -36,14 +36,12 @@ UNOBSERVED = {
     "spawn": {"--relocatable"}, "drain": {"--keep-cordoned"}, "health": {"--ready"}, "wait": {"--tolerate-unreachable"}, "top": {"--once"},
     # These need a missing actor, a missing file or a hierarchy.
     "stop": {"--if-exists"}, "passivate": {"--if-exists"}, "config check": {"--elsewhere"}, "tree": {"--descendants"},
-    # These need members that restart; see integration/test_roll.py.
-    "cluster roll": {"--exec-timeout", "--stable", "--ignore", "--take-over", "--deadline", "--actor-grace", "--concurrency", "--force",
-                     "--accept-losses", "--require-lossless", "--amend", "--members", "--verify", "--canary",
-                     "--dry-run", "--wait-timeout", "--yes", "--jq"},
+    # These concern the drain of a member; see integration/test_roll.py.
+    "cluster roll": {"--deadline", "--actor-grace", "--concurrency", "--accept-losses", "--require-lossless"},
 }
 # For commands whose first example does not suit.
 LINES = {"reinstate": "reinstate a", "completion": "completion bash", "debug bundle": "debug bundle -f goaktd.toml",
-         "placement apply": "placement apply -f rules.yaml",
+         "placement apply": "placement apply -f rules.yaml", "mailbox purge": "mailbox purge a", "cluster roll": "cluster roll --exec 'true {node}'",
          "move": "move --from n2", "wait": "wait op/a", "context use": "context use test", "config show": "config show"}
 CONTEXTS = 'current-context = "prod"\n[context.prod]\n[context.test]\n'
 
@@ -54,7 +52,9 @@ class AnyNode(http.server.BaseHTTPRequestHandler):
     def respond(self):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         chosen = sorted((name, value) for name, value in self.headers.items() if value in ("7", '"7"'))
-        self.server.requests.append((self.command, self.path, body, chosen))
+        # Each run of a roll has a random id.
+        run = json.loads(body)["run"] if "/roll/step" in self.path else None
+        self.server.requests.append((self.command, self.path, body.replace(run.encode(), b"") if run else body, chosen))
         polls = sum("/operations/" in path for _, path, *_ in self.server.requests)
         item = {"id": self.server.name, "name": self.server.name, "position": 1, "state": "succeeded" if polls > 2 else "running"}
         item.update(self.server.fields)
@@ -65,6 +65,8 @@ class AnyNode(http.server.BaseHTTPRequestHandler):
             document["detail"] = {"rules": [{"rule": "cordon/a", "before": "cordoned"}]}
         if self.path.startswith("/v1/declar"):
             document.update(detail={"differs": True}, agrees=sum("/declared-actors" in path for _, path, *_ in self.server.requests) > 2)
+        if run:
+            document.update(run=run, state="finished")
         if self.path == "/v1/cluster?fields=node" or "follow=" in self.path:
             status, document = 501, {"code": "not-clustered"}
         self.send_response(status)

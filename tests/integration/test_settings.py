@@ -156,7 +156,7 @@ def two_members(folder, *flags):
 @pytest.mark.timing
 @pytest.mark.parametrize("flag, call", [
     ("--cluster.read-timeout=1s", lambda name: ("GET", f"/v1/actors/{name}")),
-    ("--cluster.write-timeout=1s", lambda name: ("POST", "/v1/actors", {"name": name, "kind": "demo.echo"})),
+    ("--cluster.write-timeout=1s", lambda name: ("POST", "/v1/actors", {"name": name, "kind": "demo.echo", "placement": "local"})),
 ], ids=["read", "write"])
 def test_with_a_short_timeout_the_map_does_not_wait_for_a_frozen_member(folder, flag, call):
     """With the default, the client would give up before the node reports a failure."""
