@@ -788,6 +788,10 @@ TEST_CASE(
     cluster.advance(1s);
     CHECK(world.in_order["site/d0"].size() == 7);
     REQUIRE(move_to(cluster, "site", 0));
+    // A move does not wait for its backlog.
+    const goakt::TimePoint moved = now(cluster);
+    cluster.run_until([&] { return world.in_order["site/d0"].size() == 9; });
+    CHECK(now(cluster) - moved < 100ms);
     CHECK(count_of(cluster, 2, "site/d0") == 9);
     CHECK(recorded_losses() == 0);
   }

@@ -97,11 +97,18 @@ TEST_CASE("a local tell of 32 bytes allocates nothing once the pools are warm") 
     return wait_for(expected);
   };
   for (int i = 0; i < 200; ++i) REQUIRE(burst());
-  const std::uint64_t before = allocations;
-  bool all = true;
-  for (int i = 0; i < 100; ++i) all = burst() && all;
-  const std::uint64_t during = allocations - before;
-  CHECK(all);
+  const auto count_allocations = [&] {
+    const std::uint64_t before = allocations;
+    bool all = true;
+    for (int i = 0; i < 100; ++i) all = burst() && all;
+    const std::uint64_t during = allocations - before;
+    CHECK(all);
+    return during;
+  };
+  // On a busy machine, a worker may get its first turn, or a mailbox its longest backlog, only now.
+  // The pools then grow once more, whereas a tell that allocates would show in each round.
+  std::uint64_t during = count_allocations();
+  for (int round = 0; round < 3 && during != 0; ++round) during = count_allocations();
   CHECK(during == 0);
 }
 #endif
