@@ -223,3 +223,12 @@ def test_rules_that_cannot_be_saved_are_a_finding(folder):
         eventually("the finding", is_reported)
         obstacle.rmdir()
         eventually("the retry", lambda: obstacle.is_file() and not is_reported())
+
+
+def test_apply_returns_when_the_other_members_have_their_cordons_and_weights(folder):
+    file = folder / "rules.yaml"
+    with named_pair(folder) as (first, second):
+        for declared, expected in (("{cordons: {n2: {reason: disk}}, weights: {n2: 50}}", ("cordoned", 50)), ("{weights: {n2: 70}}", ("active", 70))):
+            file.write_text(f"placement: {declared}\n", encoding="ascii")
+            first.ctl("apply", "-f", str(file), "--prune", "--yes")
+            assert condition(second) == expected

@@ -66,6 +66,14 @@ void Maintenance::follow_rules() {
   runner_.block_on(placement().announce());
 }
 
+void Maintenance::catch_up_with_rules() {
+  const cluster::MemberStatus before = placement().states()->own_condition();
+  runner_.strand().run([this] { cordons_.follow_rules(); });
+  const cluster::MemberStatus after = placement().states()->own_condition();
+  if (after.state != before.state || after.weight != before.weight)
+    runner_.block_on(placement().announce());
+}
+
 void Maintenance::set_unproven(bool is_unproven) {
   if (placement().states()->own_condition().is_unproven == is_unproven) return;
   placement().states()->change_own(

@@ -49,6 +49,8 @@ class GOAKT_INTERNAL_API Maintenance {
   // Gives this node the weight and the cordon that the rules have for it, which otherwise takes up
   // to two seconds. Blocks until the other members know them, for a second at most.
   void follow_rules();
+  // The same, but sends nothing if this node already has them.
+  void catch_up_with_rules();
   // Sets MemberStatus::is_unproven. After a change, it blocks as follow_rules() does.
   void set_unproven(bool is_unproven);
 

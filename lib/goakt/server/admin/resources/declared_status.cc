@@ -57,6 +57,8 @@ void add_actors_of_go_members(const operations::LocalNode& node, declarations::O
 
 Json own_declared_report(const operations::LocalNode& node) {
   const records::Snapshot snapshot = recent_records(node);
+  // Cordons and weights are declared too, and the cluster agrees once all members have reported.
+  if (node.registry() != nullptr) node.registry()->maintenance.catch_up_with_rules();
   const declarations::Wanted wanted = declarations::wanted_actors(
       declarations::declarations_in(snapshot), node.view(), node.registry() != nullptr);
   const LocalActors local_actors(node.system());
