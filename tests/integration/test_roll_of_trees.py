@@ -76,7 +76,7 @@ def test_a_child_moves_with_a_million_waiting_messages(folder):
         create_actor(source, {"name": "site", "kind": "rolled.site", "node": "n0"})
         eventually("the tree has started", lambda: counts(source, "site/device/sensor") == {})
         source.ctl("suspend", "site/device")
-        source.ctl("ask", "site", "--type", "google.protobuf.UInt32Value", "--json", str(count), "--timeout", "60s")
+        source.ctl("ask", "site", "--type", "google.protobuf.UInt32Value", "--json", str(count), "--ask-timeout", "60s", "--timeout", "70s")
 
         source.ctl("move", "site", "--to", "n1", "--require-lossless", "--yes")
         target.ctl("reinstate", "site/device")

@@ -48,7 +48,7 @@ def operate_and_break(nodes, ids, host):
     # Change the placement.
     third.ctl("move", "a1", "--to", ids[1], "--yes")
     first.ctl("placement", "pin", "pinned", ids[1])
-    first.spawn_here("pinned", "demo.counter")
+    first.ctl("spawn", "pinned", "--kind", "demo.counter")
     assert sorted(actors_of(second)) == ["a1", "pinned"]
     first.ctl("placement", "unpin", "pinned")
     check_says_healthy(*nodes)
