@@ -76,14 +76,15 @@ Status CallGuard::check(RefView to, const Message& ask, Duration timeout, TimePo
 }
 
 CallGuard::Queue CallGuard::observe_threads(const Pid& receiver, TimePoint now) {
-  const auto observe = [&estimates = pools_, now](const auto& pool) {
+  const auto observe = [now](auto& estimates, const auto& pool) {
     const Queue queue{estimates[&pool], pool.queued()};
     queue.estimate.observe(queue.length, pool.begun(), now);
     return queue;
   };
   const Cell* const cell = PidAccess::cell(receiver);
-  return cell != nullptr && cell->has(kBlockingPool) ? observe(system_.dispatcher.pool(cell->pool))
-                                                     : observe(system_.dispatcher.normal());
+  return cell != nullptr && cell->has(kBlockingPool)
+             ? observe(pools_, system_.dispatcher.pool(cell->pool))
+             : observe(pools_, system_.dispatcher.normal());
 }
 
 Status CallGuard::check_mailbox(const Pid& receiver, const Queue& threads, Duration timeout,
