@@ -371,3 +371,14 @@ def test_while_the_database_is_down_an_apply_is_refused_and_declared_actors_are_
         crash(node, "frail")
         eventually("it runs again", lambda: ask(node, "frail", GET)[0] == 200)
         assert names(node) == ["frail"]
+
+
+def test_the_plan_does_not_call_the_child_of_an_adopted_actor_new(folder):
+    with Node(folder, DEMO, NO_DATABASE) as node:
+        node.ready().ctl("spawn", "shop", "--kind", "demo.echo")
+        node.ctl("spawn", "stock", "--kind", "demo.counter", "--parent", "shop")
+        assert ask(node, "shop/stock", ONE)[0] == 200
+        shop = echo("shop", children=[counter("stock")])
+        assert [step["reason"] for step in diff(node, shop)["actors"]] == ["it is running", "unless it is running already"]
+        apply(node, shop)
+        assert count_of(node, "shop/stock") == 1

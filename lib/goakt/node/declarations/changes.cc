@@ -120,7 +120,10 @@ void list_starts(const Submission& submission, const Wanted& former, const Wante
       continue;
     const bool is_new = !former.actors.contains(path);
     const bool is_adopted = is_new && !hold && observed.kinds.contains(path);
+    // The registry lists no children, so those of an adopted actor are unknown.
+    const bool may_run = is_new && !hold && observed.kinds.contains(top_of(path));
     const char* const reason = is_adopted                 ? "it is running"
+                               : may_run                  ? "unless it is running already"
                                : is_new                   ? "it is new"
                                : hold == Hold::stopped    ? "an operator has stopped it"
                                : hold == Hold::passivated ? "it has been passivated"
