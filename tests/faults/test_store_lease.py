@@ -196,13 +196,18 @@ def test_a_node_that_restarts_without_the_database_rejoins_and_serves_its_part_o
     with busy_bank(cluster, nodes):
         cluster.database.stop()
         crashed.kill()
-        witnesses.check(undisturbed=others)
+        # Without the lease, nothing proves the crash until a new process has that address.
+        for node in others:
+            node.said(PAUSED)
         # It has no seeds, but the others remember its address.
         restarted = cluster.start(host=crashed.host)
         restarted.said("goaktd started, but is not ready")
+        witnesses.check(undisturbed=others)
         wait_for_partitions(*others, restarted)
+        # The spawn of a relocatable actor would need the database.
         for number, node in enumerate([*others, restarted] * 10):
-            create_actor(node, {"name": f"new-{number}", "kind": "faults.witness", "dependencies": [{"type": "faults.Origin", "text": "-"}]})
+            create_actor(node, {"name": f"new-{number}", "kind": "faults.witness", "relocatable": False,
+                                "dependencies": [{"type": "faults.Origin", "text": "-"}]})
         cluster.database.start()
     witnesses.check(undisturbed=others)
 
