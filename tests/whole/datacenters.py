@@ -16,7 +16,8 @@ class TwoDatacenters(World, Members):
     registry, big_node = DATACENTERS, "fra-1"
 
     def __init__(self, folder, *flags):
-        World.__init__(self, folder, "--cluster.roles=big", f"--state.event-retention={EVENT_RETENTION}s", *flags, plugins=("whole_plugin",))
+        World.__init__(self, folder, "--cluster.roles=big", "--api.loopback-role=caller", f"--state.event-retention={EVENT_RETENTION}s", *flags,
+                       plugins=("whole_plugin",))
         Members.__init__(self)
         self.members = [Site(f"{each.name}-1", each.hosts[0], node=each.node, datacenter=each) for each in self.start()]
 
