@@ -10,7 +10,7 @@ import pytest
 from support.actors import actors_of, spawned
 from support.admin import admin_of
 from support.certificates import make_loopback_certificate
-from support.cluster import Cluster, three_nodes
+from support.cluster import NO_SPREAD, Cluster, three_nodes
 from support.etcd import ACTORS, AS_ROOT, ROOT, SHORT_LEASE, Etcd, start_etcd_members
 from support.findings import check_says_healthy
 from support.node import run_goaktd
@@ -61,7 +61,8 @@ class Spawner:
 def test_no_name_is_lost_or_has_two_owners_while_members_of_etcd_fail(folder):
     servers = start_etcd_members(folder, 3, *COMPACTION)
     endpoints = ",".join(server.endpoint for server in servers)
-    cluster = Cluster(folder, 2, "--cluster.store=etcd", f"--etcd.endpoints={endpoints}")
+    # An actor that has moved would look like a lost one.
+    cluster = Cluster(folder, 2, "--cluster.store=etcd", f"--etcd.endpoints={endpoints}", NO_SPREAD)
     with cluster.start(0) as first, cluster.start(1) as second:
         nodes = first.ready(), second.ready()
         # Both try to spawn the same names.
