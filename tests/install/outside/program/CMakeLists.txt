@@ -1,7 +1,7 @@
 cmake_minimum_required(VERSION 3.23)
 project(outside LANGUAGES CXX)
 
-find_package(goakt 3 REQUIRED)
+find_package(goakt 4 REQUIRED)
 
 # Every installed header in one file: none may need one that was not installed. The inline functions
 # are kept to show at link time what the library forgot to export.
