@@ -119,6 +119,16 @@ TEST_CASE_FIXTURE(ServingNode, "marks: only commits of the same generation count
   CHECK(known.status().missing == 5);
 }
 
+TEST_CASE_FIXTURE(ServingNode, "marks: those of a peer count even if they precede the database") {
+  const Database replica = primary.run_as(2);
+  commit(known, primary);
+  KnownCommits starting;
+  starting.merge({primary.generation + 1, {{9, 0, 5}}});
+  starting.merge(known.marks());
+  CHECK(examine(starting, replica) == Fitness::behind);
+  CHECK(starting.status().missing == 1);
+}
+
 TEST_CASE_FIXTURE(ServingNode, "marks: an accepted loss also covers what an absent node knows") {
   Database restored = primary.run_as(2);
   commit(known, primary);

@@ -29,6 +29,15 @@ bool raise_counter(std::vector<Mark>& counters, const Mark& mark) {
   return true;
 }
 
+void keep_by_generation(std::vector<Marks>& kept, const Marks& marks) {
+  const auto found = std::ranges::find(kept, marks.generation, &Marks::generation);
+  if (found != kept.end()) {
+    for (const Mark& mark : marks.counters) raise_counter(found->counters, mark);
+  } else if (kept.size() < kMaxHistories) {
+    kept.push_back(marks);
+  }
+}
+
 std::vector<ServerId> servers_of(const std::vector<Mark>& counters) {
   std::vector<ServerId> servers;
   for (const Mark& mark : counters)
@@ -82,6 +91,7 @@ Status KnownCommits::examine(Uuid store, const std::function<Result<StoreHistory
   Marks own{examined.generation, examined.marks};
   std::erase_if(own.counters, [&](const Mark& mark) { return mark.server != examined.server; });
   learn_commits(own);
+  for (const Marks& theirs : std::exchange(early_, {})) learn_commits(theirs);
   notify();
   return {};
 }
@@ -181,6 +191,7 @@ void KnownCommits::add_visit(const Mark& mark) {
 
 void KnownCommits::merge(const Marks& theirs) {
   MutexLock lock(mutex_);
+  if (histories_.empty()) keep_by_generation(early_, theirs);
   learn_commits(theirs);
   notify();
 }

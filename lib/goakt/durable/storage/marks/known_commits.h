@@ -107,6 +107,9 @@ class GOAKT_INTERNAL_API KnownCommits {
   Marks marks_ GOAKT_GUARDED_BY(mutex_);
   // This process or an earlier one has found a server that is no copy. Only then are marks learned.
   bool has_memory_ GOAKT_GUARDED_BY(mutex_) = false;
+  // What peers have reported before the first examination, which tells whether it concerns this
+  // store. There is one entry for each generation.
+  std::vector<Marks> early_ GOAKT_GUARDED_BY(mutex_);
   std::deque<StoreHistory> histories_ GOAKT_GUARDED_BY(mutex_);  // the last examined comes last
   ServerId chosen_ GOAKT_GUARDED_BY(mutex_) = 0;
   ServerId visited_ GOAKT_GUARDED_BY(mutex_) = 0;
