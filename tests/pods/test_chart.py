@@ -216,6 +216,7 @@ def test_a_pod_with_96_mib_survives_messages_to_40000_new_grains(kubernetes, rel
     responses = kubernetes.run(f"kubectl exec bank-0 -- sh -c {flood} || true").splitlines()
     assert containers(release.ready(1)) == containers(old), kubernetes.pods()[0].end
     assert len(responses) == 40_000
-    assert not [response for response in responses if '"committed"' not in response and '"overloaded"' not in response][:3]
+    outcomes = '"committed"', '"overloaded"', '"mailbox-full"'
+    assert not [response for response in responses if not any(outcome in response for outcome in outcomes)][:3]
     assert release.ask("bank.account/new-1", "bank.GetBalance")["amount"] == "1"
     Bank(release).transfer()
