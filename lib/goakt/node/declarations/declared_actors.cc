@@ -360,8 +360,8 @@ coro::Task<Result<DeclaredActors::Places>> DeclaredActors::locate(
   if (tops.size() > kSingleLookups) tops = std::set<std::string>{std::string()};
   for (const std::string& name : tops) {
     auto locating = placement.locate_actors(name);
-    GOAKT_CO_TRY(const auto members, co_await locating);
-    for (const auto& [actor, member] : members) add(actor, member);
+    GOAKT_CO_TRY(const auto located, co_await locating);
+    for (const auto& [actor, hosted] : located) add(actor, hosted.member);
   }
   co_return std::move(places);
 }

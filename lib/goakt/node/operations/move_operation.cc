@@ -130,7 +130,7 @@ coro::Task<Status> await_relocation(Operation& operation,
       std::erase_if(open, [&](MoveOutcome* outcome) {
         const auto place = places->find(outcome->move.name);
         const bool has_record = place != places->end();
-        const MemberId host = has_record ? place->second : MemberId();
+        const MemberId host = has_record ? place->second.member : MemberId();
         if (host.empty() && waited < (has_record ? kRelocationTimeout : kMissingRecordTimeout))
           return false;
         set_located(*outcome, host, !survivors.contains(outcome->move.from), placement);

@@ -68,14 +68,6 @@ coro::Task<Result<std::vector<StoreEntry>>> read_actor_entries(Store& store, std
   co_return std::move(entries);
 }
 
-// A record, and the member that runs its actor.
-struct HostedRecord {
-  // That in the record may be ambiguous: GoAkt 4.6 registers children as PARENT/NAME.
-  std::string name;
-  ActorRecord record;
-  MemberId member;  // empty if the owner is gone, or is not present
-};
-
 // Returns HostedRecord::member.
 coro::Task<Result<MemberId>> member_of_owner(Store& store, const NodeSession& owner,
                                              const ClusterView& view) {
@@ -374,27 +366,15 @@ coro::Task<Result<std::vector<PlacedActor>>> PlacementService::find_grains(std::
   co_return co_await placed_actors_in(entries, *cluster);
 }
 
-coro::Task<Result<std::map<std::string, MemberId>>> PlacementService::locate_actors(
+coro::Task<Result<std::map<std::string, HostedRecord>>> PlacementService::locate_actors(
     std::string name) const {
   const auto cluster = this->cluster();
   if (!cluster) co_return fail(ErrorCode::system_shutting_down);
   GOAKT_CO_TRY(const auto entries, co_await read_actor_entries(cluster->store, name));
   GOAKT_CO_TRY(const auto records, co_await hosted_records(entries, *cluster));
-  std::map<std::string, MemberId> places;
-  for (const auto& [actor, record, member] : records)
-    if (!member.empty() || record.relocatable) places.emplace(actor, member);
-  co_return std::move(places);
-}
-
-coro::Task<Result<std::map<std::string, ActorRecord>>> PlacementService::find_records(
-    std::string name) const {
-  const auto cluster = this->cluster();
-  if (!cluster) co_return fail(ErrorCode::system_shutting_down);
-  GOAKT_CO_TRY(const auto entries, co_await read_actor_entries(cluster->store, name));
-  GOAKT_CO_TRY(const auto records, co_await hosted_records(entries, *cluster));
-  std::map<std::string, ActorRecord> found;
-  for (const auto& [actor, record, member] : records)
-    if (!member.empty() || record.relocatable) found.emplace(actor, record);
+  std::map<std::string, HostedRecord> found;
+  for (const HostedRecord& hosted : records)
+    if (!hosted.member.empty() || hosted.record.relocatable) found.emplace(hosted.name, hosted);
   co_return std::move(found);
 }
 

@@ -37,6 +37,14 @@ struct PlacementDependencies;
 class CurrentRules;
 class Store;
 
+// A record, and the member that runs its actor.
+struct HostedRecord {
+  // That in the record may be ambiguous: GoAkt 4.6 registers children as PARENT/NAME.
+  std::string name;
+  ActorRecord record;
+  MemberId member;  // empty if the owner is gone, or is not present
+};
+
 // Connects the planning and execution of actor moves, as in a drain or a rebalance, to the cluster.
 // It collects from the members the data that a plan needs, sends them the planned batches of moves,
 // and answers the same requests from other members.
@@ -99,11 +107,10 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   coro::Task<Result<std::vector<PlacedActor>>> find_actors(std::string name = {}) const;
   // The same for the active grains of a kind, which is in lower case.
   coro::Task<Result<std::vector<PlacedActor>>> find_grains(std::string kind) const;
-  // Returns the member that runs each actor, by name. The id is empty if the actor waits
-  // for its relocation. With a name, it returns only that one. Errors: those of the store.
-  coro::Task<Result<std::map<std::string, MemberId>>> locate_actors(std::string name = {}) const;
-  // Returns the records of the same actors.
-  coro::Task<Result<std::map<std::string, ActorRecord>>> find_records(std::string name) const;
+  // Returns the actors that run or wait for their relocation, by name. With a name, it returns only
+  // that one. Errors: those of the store.
+  coro::Task<Result<std::map<std::string, HostedRecord>>> locate_actors(
+      std::string name = {}) const;
   // Asks the `hosts` that can move actors which of their `actors` are outside the limits, and
   // returns the names. Errors: those of remoting.
   coro::Task<Result<std::set<std::string>>> find_exempt(const std::vector<PlacedActor>& actors,

@@ -229,9 +229,9 @@ Result<std::map<std::string, ExistingActor>> find_existing_actors(
   const cluster::PlacementService& placement = node.registry()->maintenance.placement();
   const std::set<std::string> whole_registry{std::string()};
   for (const std::string& query : names.size() > kSingleLookups ? whole_registry : names) {
-    GOAKT_TRY(const auto found, coro::block_on([&] { return placement.find_records(query); }));
-    for (const auto& [name, record] : found)
-      if (names.contains(name)) actors[name] = actor_in_record(record, node);
+    GOAKT_TRY(const auto found, coro::block_on([&] { return placement.locate_actors(query); }));
+    for (const auto& [name, hosted] : found)
+      if (names.contains(name)) actors[name] = actor_in_record(hosted.record, node);
   }
   return actors;
 }
