@@ -32,7 +32,7 @@ trap '[ $? -eq 0 ] || tail -n 5 "$work"/*.log >&2; end KILL "${!processes[@]}"; 
 start_datacenter() {
   for n in "$2" $(($2 + 1)); do
     "$build/bin/goaktd" --node.name="$1-$((n % 2 + 1))" --system.name=orders --plugins.load="$build/plugins/orders.so" --admin.listen= \
-      --admin.socket="$work/$n.sock" --cluster.enabled=true --discovery.static.hosts="127.0.0.1:${ports[$2]}" \
+      --admin.socket="$work/$n.sock" --data.dir="$work/$n" --cluster.enabled=true --discovery.static.hosts="127.0.0.1:${ports[$2]}" \
       --cluster.discovery-port="${ports[n]}" --cluster.peers-port="${ports[n + 4]}" --remoting.port="${ports[n + 8]}" \
       --datacenter.enabled=true --datacenter.name="$1" --datacenter.control-plane=etcd \
       --etcd.endpoints="$etcd_url" --datacenter.ttl=6s --datacenter.heartbeat=1s "${@:3}" \
