@@ -33,13 +33,17 @@ def cluster(folder):
         yield empty
 
 
+def spawn_witness(node, name, **options):
+    create_actor(node, {"name": name, "kind": "faults.witness", "dependencies": [{"type": "faults.Origin", "text": "-"}], **options})
+
+
 class Witnesses:
     """Each of the nodes begins with one spawned actor, which records five times in a second that it runs."""
 
     def __init__(self, cluster, nodes):
         self.history, self.names = cluster.history, [node.name for node in nodes]
         for node in nodes:
-            create_actor(node, {"name": node.name, "kind": "faults.witness", "dependencies": [{"type": "faults.Origin", "text": "-"}]})
+            spawn_witness(node, node.name)
 
     def handled(self):
         found = collections.defaultdict(list)
@@ -206,8 +210,7 @@ def test_a_node_that_restarts_without_the_database_rejoins_and_serves_its_part_o
         wait_for_partitions(*others, restarted)
         # The spawn of a relocatable actor would need the database.
         for number, node in enumerate([*others, restarted] * 10):
-            create_actor(node, {"name": f"new-{number}", "kind": "faults.witness", "relocatable": False,
-                                "dependencies": [{"type": "faults.Origin", "text": "-"}]})
+            spawn_witness(node, f"new-{number}", relocatable=False)
         cluster.database.start()
     witnesses.check(undisturbed=others)
 

@@ -216,7 +216,8 @@ def test_a_pod_with_96_mib_survives_messages_to_40000_new_grains(kubernetes, rel
     responses = kubernetes.run(f"kubectl exec bank-0 -- sh -c {flood} || true").splitlines()
     assert containers(release.ready(1)) == containers(old), kubernetes.pods()[0].end
     assert len(responses) == 40_000
-    outcomes = '"committed"', '"overloaded"', '"mailbox-full"'
+    # When memory is short, the node also refuses to lengthen the queue of the grains that it has yet to look up.
+    outcomes = '"committed"', '"overloaded"', "too many messages are waiting for grains"
     assert not [response for response in responses if not any(outcome in response for outcome in outcomes)][:3]
     assert release.ask("bank.account/new-1", "bank.GetBalance")["amount"] == "1"
     Bank(release).transfer()

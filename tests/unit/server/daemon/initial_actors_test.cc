@@ -98,6 +98,7 @@ std::string text_of(const Error& error) {
 struct Started {
   explicit Started(const std::string& list, Kinds kinds = test_kinds(),
                    config::Settings::KeyValues more = {}) {
+    if (more.empty()) more = {{"data.dir", folder / "data"}};
     const config::Settings settings = settings_with(list, std::move(more));
     actors = read_initial_actors(settings, kinds);
     for (const Error& error : actors.errors) FAIL(error.message());
@@ -113,6 +114,7 @@ struct Started {
     return ready ? "ready" : text_of(ready.error());
   }
 
+  admin::ScratchFolder folder;
   InitialActors actors;
   std::unique_ptr<node::Node> node;
 };
