@@ -130,9 +130,9 @@ Result<R> reply_as(Result<Message> reply) {
 // may eventually be empty. A new actor of the same name has another handle, so keep the name of an
 // actor that can be relocated or spawned again.
 //
-// A handle to a remote actor stays valid however long it is unused. It takes about 600 bytes, and
-// only if such handles fill a quarter of the node's memory are the least recently used ones
-// evicted. An evicted handle behaves as if its actor had stopped.
+// A handle to a remote actor stays valid however long it is unused, until that actor ends or has
+// been unreachable for an hour. It takes about 600 bytes. When such handles fill a quarter of the
+// node's memory, new ones are refused with `overloaded`.
 //
 // Cheap to copy and compare. Thread-safe. Must not be used after its ActorSystem is destroyed.
 class GOAKT_API Pid {
