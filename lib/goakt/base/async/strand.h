@@ -308,7 +308,7 @@ class Waiters {
 };
 
 // An auto-reset event, for which one coroutine can wait with a timeout.
-class GOAKT_INTERNAL_API Notification {
+class Notification {
  public:
   explicit Notification(Strand& strand) : strand_(strand) {}
 
