@@ -256,7 +256,7 @@ cluster::ServerReport LeaseKeeper::report() const {
 
 Status LeaseKeeper::compare(const cluster::PeerServer& peer, bool has_started) {
   MutexLock lock(mutex_);
-  known_.merge(peer.report.marks);
+  known_.merge(peer.report.marks, peer.report.server);
   Status compared = servers_.compare(SystemClock::instance().now(), peer, has_started);
   publish_pass();
   return compared;

@@ -46,7 +46,7 @@ goakt_planted_fault(marks-not-kept node/marks_keeper.cc
 goakt_planted_fault(commits-not-counted ${known}
   "stored->commits < mark.commits" "false" --failover-loses-commit)
 goakt_planted_fault(marks-of-peers-ignored node/lease_keeper.cc
-  "known_.merge(peer.report.marks)" "void()" --both-primaries-commit)
+  "known_.merge(peer.report.marks, peer.report.server)" "void()" --both-primaries-commit)
 goakt_planted_fault(two-members-suffice ${agreement}
   "listed_on_own_server() < members" "listed_on_own_server() < 2" --failover-loses-commit)
 goakt_planted_fault(hosts-not-compared durable/storage/lease/server_rule.cc

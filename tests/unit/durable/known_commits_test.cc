@@ -129,6 +129,56 @@ TEST_CASE_FIXTURE(ServingNode, "marks: those of a peer count even if they preced
   CHECK(starting.status().missing == 1);
 }
 
+TEST_CASE_FIXTURE(ServingNode, "marks: those of a peer count after an outdated data.dir") {
+  commit(known, primary);
+  const Marks outdated = known.marks();
+  Database accepted = primary.run_as(2);
+  ++accepted.generation;
+  REQUIRE(examine(known, accepted) == Fitness::complete);
+  commit(known, accepted);
+  const Database replica = accepted.run_as(3);
+  KnownCommits returning([&](Uuid) { return KeptMarks{outdated}; });
+  REQUIRE(returning.examine(kStore, [&] { return accepted.history(); }));
+  commit(known, accepted);
+  returning.merge(known.marks());
+  CHECK(examine(returning, replica) == Fitness::behind);
+  CHECK(returning.status().missing == 1);
+  // That commit has followed the examination of its server.
+  CHECK(returning.fitness_of(accepted.id) == Fitness::complete);
+}
+
+TEST_CASE_FIXTURE(ServingNode, "marks: those of a peer outlast the examination of a copy") {
+  const Database replica = primary.run_as(2);
+  Database copy = primary.run_as(3);
+  copy.served_at = "production";
+  commit(known, primary);
+  KnownCommits starting;
+  SUBCASE("they precede it") {
+    starting.merge(known.marks(), primary.id);
+    CHECK(examine(starting, copy) == Fitness::copy);
+  }
+  SUBCASE("they follow it") {
+    REQUIRE(examine(starting, copy) == Fitness::copy);
+    starting.merge(known.marks(), primary.id);
+    CHECK(starting.fitness() == Fitness::copy);
+  }
+  CHECK(examine(starting, replica) == Fitness::behind);
+  CHECK(starting.status().missing == 1);
+  CHECK(starting.marks() == known.marks());
+}
+
+TEST_CASE_FIXTURE(ServingNode, "marks: a new machine reads no backup that its members refuse") {
+  Database restored = primary.run_as(2);
+  restored.served_at = "production";
+  commit(known, primary);
+  KnownCommits newcomer;
+  REQUIRE(examine(newcomer, restored) == Fitness::copy);
+  newcomer.merge(known.marks(), restored.id);
+  CHECK(newcomer.fitness() == Fitness::behind);
+  CHECK(newcomer.status().missing == 1);
+  CHECK(newcomer.acceptance().forgiven == std::vector<ServerId>{primary.id});
+}
+
 TEST_CASE_FIXTURE(ServingNode, "marks: an accepted loss also covers what an absent node knows") {
   Database restored = primary.run_as(2);
   commit(known, primary);

@@ -12,6 +12,9 @@ namespace {
 
 // A URL has few hosts, and a server that was forgotten is examined again.
 constexpr std::size_t kMaxHistories = 32;
+// Peers differ in their server or generation only around a failover or an accepted loss, and the
+// latest reports are those that matter.
+constexpr std::size_t kMaxHeard = 16;
 
 template <class Counters>
 auto* find_counter(Counters& counters, const Mark& mark) {
@@ -27,15 +30,6 @@ bool raise_counter(std::vector<Mark>& counters, const Mark& mark) {
   if (counter != nullptr && counter->commits >= mark.commits) return false;
   (counter != nullptr ? *counter : counters.emplace_back()) = mark;
   return true;
-}
-
-void keep_by_generation(std::vector<Marks>& kept, const Marks& marks) {
-  const auto found = std::ranges::find(kept, marks.generation, &Marks::generation);
-  if (found != kept.end()) {
-    for (const Mark& mark : marks.counters) raise_counter(found->counters, mark);
-  } else if (kept.size() < kMaxHistories) {
-    kept.push_back(marks);
-  }
 }
 
 std::vector<ServerId> servers_of(const std::vector<Mark>& counters) {
@@ -91,7 +85,7 @@ Status KnownCommits::examine(Uuid store, const std::function<Result<StoreHistory
   Marks own{examined.generation, examined.marks};
   std::erase_if(own.counters, [&](const Mark& mark) { return mark.server != examined.server; });
   learn_commits(own);
-  for (const Marks& theirs : std::exchange(early_, {})) learn_commits(theirs);
+  for (const Heard& heard : std::exchange(heard_, {})) hear(heard.marks, heard.server);
   notify();
   return {};
 }
@@ -108,15 +102,26 @@ bool KnownCommits::lacks(const StoreHistory& history, const Mark& mark) const {
   return stored == nullptr || stored->commits < mark.commits;
 }
 
-// Of two servers that both have all marks of the node, each must have the commits of the other.
-std::vector<Mark> KnownCommits::missing_from(const StoreHistory& history) const {
+std::vector<Mark> KnownCommits::known_missing_from(const StoreHistory& history) const {
   std::vector<Mark> missing;
   for (const Mark& mark : marks_.counters)
     if (lacks(history, mark)) missing.push_back(mark);
+  for (const Heard& heard : heard_) {
+    if (heard.marks.generation != history.generation) continue;
+    if (!has_memory_ && heard.server != history.server) continue;
+    // A server has all commits of its own run, also those that followed its examination.
+    for (const Mark& mark : heard.marks.counters)
+      if (mark.commits > 0 && mark.server != history.server && lacks(history, mark))
+        raise_counter(missing, mark);
+  }
+  return missing;
+}
+
+// Of two servers that both have all known marks, each must have the commits of the other.
+std::vector<Mark> KnownCommits::missing_from(const StoreHistory& history) const {
+  std::vector<Mark> missing = known_missing_from(history);
   for (const StoreHistory& other : histories_) {
-    bool is_rival = &other != &history;
-    for (const Mark& mark : marks_.counters) is_rival = is_rival && !lacks(other, mark);
-    if (!is_rival) continue;
+    if (&other == &history || !known_missing_from(other).empty()) continue;
     for (const Mark& mark : other.marks)
       if (mark.commits > 0 && is_recent(other, mark) && lacks(history, mark))
         raise_counter(missing, mark);
@@ -127,7 +132,8 @@ std::vector<Mark> KnownCommits::missing_from(const StoreHistory& history) const 
 Fitness KnownCommits::judge(ServerId server) const {
   const StoreHistory* const history = history_of(server);
   if (history == nullptr) return Fitness::unknown;
-  if (!has_memory_ && marks_.counters.empty()) return Fitness::copy;
+  if (!has_memory_ && marks_.counters.empty())
+    return known_missing_from(*history).empty() ? Fitness::copy : Fitness::behind;
   if (!missing_from(*history).empty()) return Fitness::behind;
   return has_memory_ ? Fitness::complete : Fitness::copy;
 }
@@ -171,10 +177,22 @@ void KnownCommits::learn(const Mark& mark) {
 }
 
 // That another node has served somewhere, without a commit, is no reason to stop this one.
-void KnownCommits::learn_commits(const Marks& others) {
-  if (!has_memory_ || others.generation != marks_.generation) return;
+bool KnownCommits::learn_commits(const Marks& others) {
+  if (!has_memory_ || others.generation != marks_.generation) return false;
   for (const Mark& mark : others.counters)
     if (mark.commits > 0) learn(mark);
+  return true;
+}
+
+void KnownCommits::hear(const Marks& theirs, ServerId server) {
+  if (theirs.counters.empty() || learn_commits(theirs)) return;
+  for (Heard& heard : heard_) {
+    if (heard.server != server || heard.marks.generation != theirs.generation) continue;
+    for (const Mark& mark : theirs.counters) raise_counter(heard.marks.counters, mark);
+    return;
+  }
+  if (heard_.size() == kMaxHeard) heard_.erase(heard_.begin());
+  heard_.push_back({server, theirs});
 }
 
 void KnownCommits::add(std::span<const Mark> marks) {
@@ -189,10 +207,9 @@ void KnownCommits::add_visit(const Mark& mark) {
   visited_ = mark.server;
 }
 
-void KnownCommits::merge(const Marks& theirs) {
+void KnownCommits::merge(const Marks& theirs, ServerId server) {
   MutexLock lock(mutex_);
-  if (histories_.empty()) keep_by_generation(early_, theirs);
-  learn_commits(theirs);
+  hear(theirs, server);
   notify();
 }
 

@@ -81,8 +81,9 @@ class GOAKT_INTERNAL_API KnownCommits {
   Uuid store() const;
   // They are empty until the node has found a server that is no copy.
   Marks marks() const;
-  // Takes the marks of a peer.
-  void merge(const Marks& theirs);
+  // Takes the marks of a peer, which uses `server` if that is not 0. They count for a copy only if
+  // the peer uses that too, because the copy of a drill is expected to lack commits.
+  void merge(const Marks& theirs, ServerId server = 0);
   // Names the server to which the other members commit, or none with 0. The node may go back to it
   // although it has served elsewhere, provided that it has committed nothing there.
   void follow(ServerId server);
@@ -92,12 +93,21 @@ class GOAKT_INTERNAL_API KnownCommits {
   void watch(std::function<void()> listener);
 
  private:
+  // The marks of the peers that use one server, and belong to one generation.
+  struct Heard {
+    ServerId server = 0;
+    Marks marks = {};
+  };
+
   const StoreHistory* history_of(ServerId server) const GOAKT_REQUIRES(mutex_);
   Fitness judge(ServerId server) const GOAKT_REQUIRES(mutex_);
   bool lacks(const StoreHistory& history, const Mark& mark) const GOAKT_REQUIRES(mutex_);
+  std::vector<Mark> known_missing_from(const StoreHistory& history) const GOAKT_REQUIRES(mutex_);
   std::vector<Mark> missing_from(const StoreHistory& history) const GOAKT_REQUIRES(mutex_);
   void learn(const Mark& mark) GOAKT_REQUIRES(mutex_);
-  void learn_commits(const Marks& others) GOAKT_REQUIRES(mutex_);
+  // Returns false if the node cannot take them among its own marks.
+  bool learn_commits(const Marks& others) GOAKT_REQUIRES(mutex_);
+  void hear(const Marks& theirs, ServerId server) GOAKT_REQUIRES(mutex_);
   void adopt(const StoreHistory& history) GOAKT_REQUIRES(mutex_);
   void notify() GOAKT_REQUIRES(mutex_);
 
@@ -107,9 +117,9 @@ class GOAKT_INTERNAL_API KnownCommits {
   Marks marks_ GOAKT_GUARDED_BY(mutex_);
   // This process or an earlier one has found a server that is no copy. Only then are marks learned.
   bool has_memory_ GOAKT_GUARDED_BY(mutex_) = false;
-  // What peers have reported before the first examination, which tells whether it concerns this
-  // store. There is one entry for each generation.
-  std::vector<Marks> early_ GOAKT_GUARDED_BY(mutex_);
+  // What peers have reported while this node had no memory, or another generation. It counts for
+  // the servers of its own generation, because the peers may not repeat it before the node serves.
+  std::vector<Heard> heard_ GOAKT_GUARDED_BY(mutex_);
   std::deque<StoreHistory> histories_ GOAKT_GUARDED_BY(mutex_);  // the last examined comes last
   ServerId chosen_ GOAKT_GUARDED_BY(mutex_) = 0;
   ServerId visited_ GOAKT_GUARDED_BY(mutex_) = 0;
