@@ -204,7 +204,13 @@ bool ServerAgreement::may_enter(const std::set<ProcessKey>& members) const {
            (reported != stores_.end() && reported->second == lease_.server.store);
   };
   const auto shares_server = [this](ProcessKey process) { return sharing_.contains(process); };
-  return obstacle().empty() &&
+  // A starting node has not seen a failover, so is_comparing() does not hold it back. A member that
+  // stays away from this server may know of a commit that the others do not.
+  const auto may_object = [this](ProcessKey process) {
+    return lease_.record.find(process) != nullptr && !sharing_.contains(process) &&
+           reached_since_ + kComparisonTime > lease_.read_at;
+  };
+  return obstacle().empty() && std::ranges::none_of(members, may_object) &&
          (std::ranges::none_of(members, uses_store) || std::ranges::any_of(members, shares_server));
 }
 

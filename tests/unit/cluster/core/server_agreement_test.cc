@@ -5,6 +5,7 @@
 #include <doctest/doctest.h>
 
 #include <chrono>
+#include <set>
 
 namespace goakt::cluster {
 namespace {
@@ -64,6 +65,35 @@ TEST_CASE_FIXTURE(StartingNode,
   CHECK(agreement.in_doubt(now, {old_member.process}).empty());
   // A stale row is no evidence that the member uses this server.
   CHECK_FALSE(agreement.may_enter({old_member.process.key()}));
+}
+
+TEST_CASE_FIXTURE(StartingNode, "a node enters when all members share its server or could object") {
+  constexpr ProcessKey kFollower = 1;
+  constexpr ProcessKey kOther = 2;
+  const std::set<ProcessKey> members{kFollower, kOther};
+  std::int64_t renewals = 0;
+  const auto read_renewals = [&](std::int64_t of_other) {
+    now += std::chrono::seconds(1);
+    ++renewals;
+    agreement.observe(now, {.state = LeaseState::waiting,
+                            .record = {.cluster = 5, .members = {{kFollower, 1}, {kOther, 2}}},
+                            .rows = {{{kFollower}, renewals}, {{kOther}, of_other}},
+                            .server = {.store = 1, .id = 11},
+                            .read_at = now});
+  };
+  read_renewals(7);
+  read_renewals(7);
+  CHECK(agreement.may_enter({kFollower}));
+  CHECK_FALSE(agreement.may_enter(members));
+  SUBCASE("the other member follows") {
+    read_renewals(8);
+  }
+  SUBCASE("it stays away") {
+    for (int second = 0; second < 4; ++second) read_renewals(7);
+    CHECK_FALSE(agreement.may_enter(members));
+    read_renewals(7);
+  }
+  CHECK(agreement.may_enter(members));
 }
 
 TEST_CASE_FIXTURE(StartingNode, "requests go only to the server on which the lease was last read") {
