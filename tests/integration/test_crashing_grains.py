@@ -122,6 +122,31 @@ def test_crashes_in_the_constructor_and_in_post_stop_count_for_the_grain(folder)
         assert "quarantined" in node.ctl("activate", grain, code=4)
 
 
+@pytest.mark.parametrize("is_published", [True, False])
+def test_a_crash_counts_once_whether_or_not_the_dying_process_can_publish_its_note(folder, is_published):
+    plugin, grain = "cli_plugin", "ping.crashing-grain/bad"
+    crash_log = folder / "node" / "data" / "crashes-goakt.pb"
+
+    def crash(node):
+        node.try_ctl("activate", grain, "--retries", "0")
+        node.ends(-signal.SIGSEGV)
+
+    (folder / "bad.at-start").touch()
+    with ready(alone(folder, plugin)) as node:
+        # A directory cannot be replaced, so only what the signal handler itself writes remains, as after a crash inside malloc.
+        if not is_published:
+            crash_log.mkdir(parents=True)
+        crash(node)
+    if not is_published:
+        crash_log.rmdir()
+    assert crash_log.exists() == is_published
+    with ready(alone(folder, plugin)) as node:
+        assert not verdicts(node) and not crash_log.with_suffix(".signal").exists()
+        crash(node)
+    with ready(alone(folder, plugin)) as node:
+        assert verdicts(node) == {f"grain/{grain}": "quarantined"}
+
+
 @pytest.mark.slow
 def test_a_durable_message_that_ends_the_process_without_a_signal_is_found_and_its_neighbours_are_handled(folder):
     with ready(alone(folder)) as node:

@@ -33,12 +33,13 @@ std::string read_crash_file(const std::string& path) {
 CrashLogStore::CrashLogStore(Quarantine& quarantine, NodeProcess self, std::string file, Logger log,
                              telemetry::AddEvent add_event, std::function<void()> on_verdict_ended)
     : quarantine_(quarantine),
+      self_(std::move(self)),
       file_(std::move(file)),
       log_(std::move(log)),
       add_event_(std::move(add_event)),
       on_verdict_ended_(std::move(on_verdict_ended)),
       strand_(std::make_shared<coro::Strand>(SystemClock::instance(), thread_.executor())),
-      own_{.process = std::move(self)} {
+      own_{.process = self_} {
   // The quarantine outlives this object, but a closed strand runs nothing.
   const auto post = [strand = strand_](Step step) {
     strand->after(Duration::zero(), std::move(step));
@@ -61,9 +62,14 @@ CrashLogStore::CrashLogStore(Quarantine& quarantine, NodeProcess self, std::stri
     CrashLog found = records::decode_crashes(read_crash_file(file_ + ".pb"));
     in_file_ = found.notes();
     found.merge(records::former_crash_log(read_crash_file(file_ + ".json")));
+    // The decoder rejects a note that is not valid.
+    if (const auto last = SignalNote::read(file_ + ".signal"))
+      found.merge(records::decode_crashes(records::encode_crashes({*last})));
     nodes_in_file_.insert(own_.process.node);
     for (const CrashNote& note : found.notes()) nodes_in_file_.insert(note.process.node);
     quarantine_.merge(found);
+    // A process has only one note, so one that is read again still counts once.
+    if (std::error_code ignored; write_file()) std::filesystem::remove(file_ + ".signal", ignored);
     review();
   });
 }
@@ -129,7 +135,10 @@ void CrashLogStore::note_ready() {
 void CrashLogStore::note_crash(Blame blame) {
   await(cluster::kCrashCountTimeout, [this, blame = std::move(blame)](const Step& done) {
     // The cause is known, so the actors that were taken over are innocent.
-    own_ = {.process = own_.process, .sequence = own_.sequence, .blame = blame, .has_ended = true};
+    own_ = {.process = own_.process,
+            .sequence = SignalNote::kSequence,
+            .blame = blame,
+            .has_ended = true};
     publish_note({}, done);
   });
 }
@@ -274,20 +283,24 @@ void CrashLogStore::review() {
 }
 
 // Most nodes never need the file, so they do not create it.
-void CrashLogStore::write_file() {
+bool CrashLogStore::write_file() {
   std::vector<CrashNote> notes = quarantine_.log().notes();
   std::erase_if(
       notes, [this](const CrashNote& note) { return !nodes_in_file_.contains(note.process.node); });
   const auto names_actors = [](const CrashNote& note) {
     return note.blame || !note.resumed.empty();
   };
-  if (notes == in_file_ || (in_file_.empty() && std::ranges::none_of(notes, names_actors))) return;
+  if (notes == in_file_ || (in_file_.empty() && std::ranges::none_of(notes, names_actors)))
+    return true;
   std::error_code ignored;
-  if (replace_data_file(file_ + ".pb", records::encode_crashes(notes)))
+  const bool is_written =
+      replace_data_file(file_ + ".pb", records::encode_crashes(notes)).has_value();
+  if (is_written)
     std::filesystem::remove(file_ + ".json", ignored);
   else
     log_.error("the crash log cannot be written", {{"file", file_ + ".pb"}});
   in_file_ = std::move(notes);
+  return is_written;
 }
 
 void CrashLogStore::report_verdicts() {

@@ -8,6 +8,7 @@
 #include "goakt/base/log.h"
 #include "goakt/cluster/records/saver.h"
 #include "goakt/cluster/store/actor_record.h"
+#include "goakt/node/signal_note.h"
 #include "goakt/node/telemetry/event_log.h"
 
 #include <cstdint>
@@ -60,6 +61,10 @@ class GOAKT_INTERNAL_API CrashLogStore {
   void join(const Cluster& cluster);
   // The node is ready, so nobody need wait for it any more.
   void note_ready();
+
+  // Returns the means by which a signal handler leaves a note for the next process.
+  SignalNote signal_note() const { return SignalNote(file_ + ".signal", self_); }
+
   // The process is about to die. Blocks until all that can be reached know why.
   void note_crash(Blame blame);
   // The node stops in order, which must not look like a crash. Blocks for a second at most.
@@ -91,10 +96,12 @@ class GOAKT_INTERNAL_API CrashLogStore {
 
   // Acts on the current log.
   void review();
-  void write_file();
+  // Returns false if the write has failed.
+  bool write_file();
   void report_verdicts();
 
   Quarantine& quarantine_;
+  const NodeProcess self_;
   const std::string file_;
   const Logger log_;
   const telemetry::AddEvent add_event_;

@@ -5,6 +5,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/node/crash_log_store.h"
+#include "goakt/node/signal_note.h"
 #include "goakt/server/daemon/crash_line.h"
 #include "goakt/server/daemon/exit_codes.h"
 
@@ -59,6 +60,7 @@ struct Crash {
   CrashLine line;
 
   // Set by the CrashReporter.
+  node::SignalNote note;
   std::atomic<bool> is_reported;
 };
 
@@ -150,6 +152,8 @@ void on_fatal_signal(int signal, siginfo_t* info, void* context) {
   if (is_own_signal(*info)) the_crash.actor = running_actor();
   the_crash.is_described = true;
   ::sem_post(&the_crash.wakes_reporter);
+  // The members must not wait for the disk, nor this note for the unwinder, which takes locks.
+  if (!the_crash.actor.root.empty()) the_crash.note.write(the_crash.actor, the_crash.signal_name);
   log_crash(crashed_frames(*info, static_cast<ucontext_t*>(context)->uc_mcontext,
                            __builtin_return_address(0)));
   while (!the_crash.is_reported && std::chrono::steady_clock::now() < deadline)
@@ -188,6 +192,7 @@ void handle_fatal_signals(LogFormat format, const std::string& log_file) {
 }
 
 CrashReporter::CrashReporter(node::CrashLogStore& store, Logger log) {
+  the_crash.note = store.signal_note();
   thread_.submit([&store, log = std::move(log)] {
     while (::sem_wait(&the_crash.wakes_reporter) != 0) {
     }

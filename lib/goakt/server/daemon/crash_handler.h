@@ -25,7 +25,8 @@ void handle_fatal_signals(LogFormat format, const std::string& log_file);
 // A thread that finishes the handling of a fatal signal, by doing the work that is unsafe in a
 // signal handler. If an actor was running, the thread adds that actor to the crash log
 // (node::CrashLogStore), the persistent list of the actors that have crashed a process. It then
-// flushes the node's ordinary log. At most one instance may exist.
+// flushes the node's ordinary log. In case this thread cannot run, the handler itself also leaves a
+// node::SignalNote. At most one instance may exist, which must be created before any actor runs.
 class CrashReporter {
  public:
   // `store` must outlive it.
