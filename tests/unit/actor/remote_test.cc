@@ -4,10 +4,12 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/ask_group.h"
 #include "goakt/actor/ports/handle_table.h"
+#include "goakt/actor/ports/watch_losses.h"
 #include "tests/unit/actor/seeded_system.h"
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <set>
 #include <string>
@@ -37,6 +39,7 @@ class Kept final : public RemoteRoute {
 
   void watch(const Address& actor, const Pid& watcher, std::function<void(Status)> done) override {
     lines.push_back("watch " + actor.text() + " " + watcher.path());
+    if (missing.contains(actor.text())) return done(fail(ErrorCode::actor_not_found));
     done(is_down ? Status(fail(ErrorCode::unreachable)) : Status());
   }
 
@@ -46,6 +49,7 @@ class Kept final : public RemoteRoute {
 
   void command(const Address& actor, RemoteCommand command, Duration,
                std::function<void(Status)> done) override {
+    if (command == RemoteCommand::probe) ++probes;
     if (command == RemoteCommand::probe && !is_down)
       return done(ended.contains(actor.text()) || starting.erase(actor.text()) != 0
                       ? Status(fail(denial))
@@ -59,6 +63,8 @@ class Kept final : public RemoteRoute {
   std::vector<std::string> lines;
   std::set<std::string> ended;     // by their addresses
   std::set<std::string> starting;  // denied once
+  std::set<std::string> missing;   // cannot be watched
+  int probes = 0;
   ErrorCode denial = ErrorCode::address_not_found;
   bool is_down = false;
 };
@@ -95,6 +101,38 @@ struct Fixture {
   RemoteAccess access{*seeded.system};
   std::shared_ptr<Kept> route = std::make_shared<Kept>();
   Pid pid;
+};
+
+// An actor that watches two actors on a node outside the cluster.
+struct OutsiderFixture : Fixture {
+  OutsiderFixture() {
+    const auto spawned =
+        seeded.system->spawn_function("watcher", [this](ReceiveContext& ctx) -> Status {
+          if (const auto* end = ctx.message<Terminated>()) ended.push_back(end->path);
+          if (ctx.message<Text>() == nullptr) return {};
+          ctx.watch(pid);
+          ctx.watch(other);
+          return {};
+        });
+    REQUIRE(spawned);
+    REQUIRE(spawned->tell(Text{"watch"}));
+    seeded.run();
+    respond(7, 0);
+  }
+
+  void respond(std::uint64_t process, std::uint64_t losses) {
+    report_node_response(*seeded.system, "10.0.0.1:9", process, losses);
+    seeded.run();
+  }
+
+  void pass(int seconds, bool is_down) {
+    route->is_down = is_down;
+    for (int i = 0; i < seconds; ++i) seeded.advance(std::chrono::seconds(1));
+  }
+
+  const std::string other_path = std::string(kFar) + "2";
+  const Pid other = access.handles().make_pid(*Address::parse(other_path), route).value_or(Pid());
+  std::vector<std::string> ended;
 };
 
 struct Answers final : RemoteAskHandler {
@@ -208,6 +246,43 @@ TEST_CASE("a node that leaves ends a watch, also after the watcher has ended ano
   f.access.handles().node_left("10.0.0.1:9");
   f.seeded.run();
   CHECK(ended == std::vector<std::string>{kFar});
+}
+
+TEST_CASE("watches of an outsider end once when it has been unreachable for a minute") {
+  OutsiderFixture f;
+  f.pass(35, false);
+  CHECK(f.route->probes == 3);
+  f.pass(60, true);
+  f.pass(10, false);
+  f.pass(60, true);
+  CHECK(f.ended.empty());
+  f.pass(20, true);
+  CHECK(f.ended == std::vector<std::string>{kFar, f.other_path});
+  const int probes = f.route->probes;
+  f.pass(100, true);
+  CHECK(f.ended.size() == 2);
+  CHECK(f.route->probes == probes);
+}
+
+TEST_CASE("watches of an outsider end once when another process responds") {
+  OutsiderFixture f;
+  f.respond(7, 0);
+  CHECK(f.ended.empty());
+  f.respond(9, 0);
+  f.respond(11, 0);
+  CHECK(f.ended == std::vector<std::string>{kFar, f.other_path});
+}
+
+TEST_CASE("watches of an outsider are renewed once after it has given up a Terminated") {
+  OutsiderFixture f;
+  f.route->lines.clear();
+  f.route->missing.insert(f.other_path);
+  f.pass(25, false);
+  CHECK(f.route->lines.empty());
+  f.respond(7, 1);
+  f.pass(30, false);
+  CHECK(f.route->lines.size() == 2);
+  CHECK(f.ended == std::vector<std::string>{f.other_path});
 }
 
 TEST_CASE("an actor whose watch cannot begin gets Terminated") {
@@ -503,6 +578,7 @@ TEST_CASE("the watches of a node end when it has been unreachable for an hour wi
   CHECK(watchers_after(11, false) == 1);
   CHECK(watchers_after(59, true) == 1);
   CHECK(watchers_after(15, true) == 0);
+  CHECK(watch_losses(*f.seeded.system) == 1);
   // Nothing is left to probe.
   f.route->lines.clear();
   CHECK(watchers_after(30, true) == 0);

@@ -502,6 +502,66 @@ TEST_CASE("a Terminated for an earlier process at the same address is discarded"
   f.cable->detach(9001);
 }
 
+TEST_CASE("a restart of an outsider ends the watches of its previous process, and no others") {
+  Fixture f({.watch_timeout = kTimeout});
+  const auto later = f.b.system->spawn<Ancestor>("later");
+  REQUIRE(later);
+  const Pid far = f.a.pid(9002, "scribe");
+  const Pid far_later = f.a.pid(9002, "later");
+  const auto watcher = f.a.system->spawn_function("watcher", [&](ReceiveContext& ctx) -> Status {
+    if (const auto* end = ctx.message<Terminated>()) f.a.journal.write("end:" + end->path);
+    if (const auto* text = ctx.message<StringValue>()) {
+      if (text->value() == "first") ctx.watch(far);
+      if (text->value() == "later") ctx.watch(far_later);
+      if (text->value() == "last") f.a.journal.write("last");
+    }
+    return {};
+  });
+  REQUIRE(watcher);
+  const auto is_confirmed = [&](const Pid& actor) {
+    return is_watched(actor) && f.a.client->stats().pending_system_messages == 0;
+  };
+  REQUIRE(watcher->tell(words("first")));
+  REQUIRE(eventually([&] { return is_confirmed(f.b.scribe); }));
+  Service successor(*f.b.system, {.client = f.b.client});
+  f.cable->attach(9002, successor);
+  f.cable->cut();
+  f.cable->await_tasks();
+  CHECK(watcher->tell(words("later")));
+  CHECK(eventually([&] { return is_confirmed(*later) && f.a.journal.count() != 0; }));
+  CHECK(watcher->tell(words("last")));
+  CHECK(eventually([&] { return f.a.journal.read() == "end:" + far.path() + " last"; }));
+  f.cable->attach(9002, *f.b.service);
+  f.cable->cut();
+  f.cable->await_tasks();
+  // Nothing but a probe reveals this change.
+  const auto remote = RemoteHandles::pin(f.a.pid(9002, "GoAktProbe"));
+  CHECK(eventually([&] {
+    remote->route->command(remote->address, RemoteCommand::probe, kTimeout, [](const Status&) {});
+    return f.a.journal.read() == "end:" + far.path() + " last end:" + far_later.path();
+  }));
+}
+
+TEST_CASE("the probe of an outsider succeeds while it responds, in both protocols") {
+  for (const Protocol protocol : {Protocol::duplex, Protocol::legacy}) {
+    Fixture f({.protocols = {protocol}});
+    const auto remote = RemoteHandles::pin(f.a.pid(9002, "GoAktProbe"));
+    const auto probe = [&] {
+      const auto result = std::make_shared<std::promise<Status>>();
+      auto future = result->get_future();
+      remote->route->command(remote->address, RemoteCommand::probe, kTimeout,
+                             [result](Status done) { result->set_value(std::move(done)); });
+      return future.get();
+    };
+    CHECK(probe());
+    f.cable->detach(9002);
+    f.cable->cut();
+    f.cable->await_tasks();
+    const Status failed = probe();
+    CHECK((!failed && failed.error().is(ErrorCode::unreachable)));
+  }
+}
+
 TEST_CASE("with the legacy protocol, a watch and its Terminated are plain messages") {
   Fixture f({.protocols = {Protocol::legacy}});
   // The other node has yet to find out that this one has no duplex protocol.

@@ -239,14 +239,17 @@ void Remotes::watch(Cell& watcher, const Pid& actor, std::string_view activation
   if (const auto pinned = remote_actor(actor)) {
     count_watch(actor);
     watches.add(pid_of(watcher));
+    if (watches.watch_outsider(system_, pid_of(watcher), actor, activation)) return;
   }
   send_watch(actor, pid_of(watcher), activation);
 }
 
 void Remotes::unwatch(Cell& watcher, const Pid& actor, bool has_ended) {
   if (!has_ended) send_unwatch(actor, pid_of(watcher));
-  if (!remote_actor(actor)) return;
+  const auto remote = remote_actor(actor);
+  if (!remote) return;
   watches.remove(pid_of(watcher));
+  watches.forget_watch(remote->address.host_port(), pid_of(watcher), actor);
   uncount_watch(actor);
 }
 

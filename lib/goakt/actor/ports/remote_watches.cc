@@ -6,6 +6,7 @@
 #include "goakt/actor/internal/watch.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/ports/remote_cell.h"
+#include "goakt/actor/ports/watch_losses.h"
 #include "goakt/base/assert.h"
 #include "goakt/base/limits.h"
 
@@ -20,11 +21,17 @@ namespace {
 constexpr std::chrono::minutes kWatcherProbeInterval{10};
 constexpr std::chrono::minutes kWatcherProbeTimeout{1};
 
+constexpr std::chrono::seconds kOutsiderProbeInterval{10};
+constexpr std::chrono::seconds kOutsiderProbeTimeout{5};
+// A shorter outage ends no watch. It must be less than kDeathWatchLifetime, after which the other
+// side forgets the watches.
+constexpr std::chrono::seconds kToleratedOutage{60};
+
 // Returns an address on the same node that no actor has, so that a flush waits for no mailbox.
 Address probe_address(const Address& actor) {
   const std::string& text = actor.text();
   const std::string node = text.substr(0, text.find('/', text.find('@')));
-  return Address::parse(node + "/GoAktProbe").value_or(actor);
+  return Address::parse(node + "/" + std::string(kNodeProbeName)).value_or(actor);
 }
 
 // Nothing would report the end of the actor, so it counts as ended, as when its node has failed.
@@ -34,6 +41,39 @@ void on_watch_failed(const Pid& actor, const Pid& watcher, const Error& error) {
   system.options.logger.warn("cannot watch a remote actor",
                              {{"actor", actor.path()}, {"reason", error.message()}});
   notify_terminated({watcher}, actor, actor.path(), system.clock.wall());
+}
+
+// Some of the actors that one actor of this node watches.
+struct WatchesOfActor {
+  Pid watcher;
+  std::vector<Pid> actors;
+};
+
+using WatchAction = void (*)(const Pid& watcher, const Pid& actor);
+
+// Runs the action in the turn of the watcher, so that it cannot follow an unwatch.
+void post_if_watched(std::vector<WatchesOfActor> watches, WatchAction action) {
+  for (WatchesOfActor& each : watches) {
+    post(each.watcher, [actors = std::move(each.actors), action](Cell& cell) {
+      const CellExtension* const x = extension_or_null(cell);
+      if (x == nullptr) return;
+      for (const Pid& actor : actors)
+        if (x->watched.contains(actor)) action(pid_of(cell), actor);
+    });
+  }
+}
+
+void report_lost_actor(const Pid& watcher, const Pid& actor) {
+  notify_terminated({watcher}, actor, actor.path(), PidAccess::cell(watcher)->system->clock.wall());
+}
+
+// Unlike a first watch, it reports a missing actor also without notify_watch_of_dead.
+void renew_remote_watch(const Pid& watcher, const Pid& actor) {
+  const auto remote = remote_actor(actor);
+  if (!remote) return;
+  remote->route->watch(remote->address, watcher, [watcher, actor](const Status& watched) {
+    if (!watched) post_if_watched({WatchesOfActor{watcher, {actor}}}, report_lost_actor);
+  });
 }
 
 }  // namespace
@@ -70,6 +110,126 @@ void RemoteWatches::end(const std::string& node, WallTime at) const {
           notify_terminated({pid_of(cell)}, target, target.path(), at);
     });
   }
+}
+
+bool RemoteWatches::watch_outsider(System& system, const Pid& watcher, const Pid& actor,
+                                   std::string_view activation) {
+  const auto remote = remote_actor(actor);
+  if (!remote || is_member_(remote->address.host_port())) return false;
+  const std::string node(remote->address.host_port());
+  bool is_scheduled = false;
+  {
+    MutexLock lock(mutex_);
+    Outsider& outsider = outsiders_[node];
+    if (!outsider.probed) outsider.probed = remote;
+    outsider.watchers.insert(watcher);
+    outsider.by_watcher[watcher].all.insert(actor);
+    is_scheduled = std::exchange(is_outsider_probe_scheduled_, true);
+  }
+  if (!is_scheduled)
+    system.timers.after(kOutsiderProbeInterval, [this, &system] { probe_outsiders(system); });
+  const auto done = [this, node, watcher, actor](const Status& watched) {
+    if (watched) return confirm_watch(node, watcher, actor);
+    on_watch_failed(actor, watcher, watched.error());
+  };
+  remote->route->watch_activation(remote->address, activation, watcher, done);
+  return true;
+}
+
+void RemoteWatches::confirm_watch(std::string_view node, const Pid& watcher, const Pid& actor) {
+  MutexLock lock(mutex_);
+  const auto found = outsiders_.find(node);
+  if (found == outsiders_.end()) return;
+  Outsider& outsider = found->second;
+  outsider.failed_probes = 0;
+  const auto watched = outsider.by_watcher.find(watcher);
+  if (watched != outsider.by_watcher.end() && watched->second.all.contains(actor))
+    watched->second.confirmed.insert(actor);
+}
+
+void RemoteWatches::forget_watch(std::string_view node, const Pid& watcher, const Pid& actor) {
+  std::shared_ptr<const RemoteActor> released;  // destroyed without the lock
+  MutexLock lock(mutex_);
+  const auto found = outsiders_.find(node);
+  if (found == outsiders_.end()) return;
+  Outsider& outsider = found->second;
+  const auto watched = outsider.by_watcher.find(watcher);
+  if (watched == outsider.by_watcher.end()) return;
+  watched->second.all.erase(actor);
+  watched->second.confirmed.erase(actor);
+  if (!watched->second.all.empty()) return;
+  outsider.by_watcher.erase(watched);
+  outsider.watchers.erase(watcher);
+  if (!outsider.watchers.empty()) return;
+  released = std::move(outsider.probed);
+  outsiders_.erase(found);
+}
+
+void RemoteWatches::on_node_response(std::string_view node, std::uint64_t process,
+                                     std::uint64_t losses) {
+  std::vector<WatchesOfActor> ended;
+  {
+    MutexLock lock(mutex_);
+    const auto found = outsiders_.find(node);
+    if (found == outsiders_.end()) return;
+    Outsider& outsider = found->second;
+    if (outsider.process == process) {
+      // It waits for the next probe, because the responses to a renewal come here too.
+      if (outsider.losses != losses) outsider.needs_renewal = true;
+    } else if (outsider.process != 0) {
+      // No renewal: an actor with the same name in the new process is another actor.
+      for (const Pid& watcher : outsider.watchers.list())
+        ended.push_back({watcher, outsider.by_watcher[watcher].confirmed.take()});
+    }
+    outsider.process = process;
+    outsider.losses = losses;
+  }
+  post_if_watched(std::move(ended), report_lost_actor);
+}
+
+void RemoteWatches::probe_outsiders(System& system) {
+  std::vector<std::shared_ptr<const RemoteActor>> receivers;
+  {
+    MutexLock lock(mutex_);
+    for (const auto& [node, outsider] : outsiders_) receivers.push_back(outsider.probed);
+    is_outsider_probe_scheduled_ = !receivers.empty();
+  }
+  if (receivers.empty()) return;
+  system.timers.after(kOutsiderProbeInterval, [this, &system] { probe_outsiders(system); });
+  for (const auto& receiver : receivers) {
+    const std::string node(receiver->address.host_port());
+    // It may have joined since the watch began.
+    if (is_member_(node)) {
+      on_outsider_probed(node, true);
+      continue;
+    }
+    receiver->route->command(probe_address(receiver->address), RemoteCommand::probe,
+                             kOutsiderProbeTimeout, [this, node](const Status& probed) {
+                               on_outsider_probed(node, probed || !is_silence(probed.error()));
+                             });
+  }
+}
+
+void RemoteWatches::on_outsider_probed(std::string_view node, bool is_reachable) {
+  std::vector<WatchesOfActor> watches;
+  {
+    MutexLock lock(mutex_);
+    const auto found = outsiders_.find(node);
+    if (found == outsiders_.end()) return;
+    Outsider& outsider = found->second;
+    // Probes are counted instead of time, so that a pause of this process is no outage.
+    outsider.failed_probes = is_reachable ? 0 : outsider.failed_probes + 1;
+    const bool is_due = is_reachable
+                            ? std::exchange(outsider.needs_renewal, false)
+                            : outsider.failed_probes > kToleratedOutage / kOutsiderProbeInterval;
+    if (!is_due) return;
+    outsider.failed_probes = 0;
+    for (const Pid& watcher : outsider.watchers.list()) {
+      PidSet& confirmed = outsider.by_watcher[watcher].confirmed;
+      watches.push_back({watcher, is_reachable ? confirmed.list() : confirmed.take()});
+    }
+  }
+  post_if_watched(std::move(watches), is_reachable ? &renew_remote_watch : &report_lost_actor);
 }
 
 bool RemoteWatches::add_remote_watcher(const Pid& actor, const std::string& node) {
@@ -166,6 +326,7 @@ void RemoteWatches::on_probed(const std::string& node, bool is_reachable) {
     if (failures <= kDeathWatchLifetime / kWatcherProbeInterval) return;
   }
   drop_watchers_of(node);
+  count_loss();  // afterwards, so that a renewal is not dropped too
 }
 
 std::string remote_node_of(const Pid& actor) {
@@ -189,3 +350,21 @@ void send_unwatch(const Pid& actor, const Pid& watcher) {
 }
 
 }  // namespace goakt::internal
+
+namespace goakt {
+
+void report_node_response(ActorSystem& system, std::string_view node, std::uint64_t process,
+                          std::uint64_t losses) {
+  internal::remotes_of(internal::System::of(system))
+      .watches.on_node_response(node, process, losses);
+}
+
+void count_watch_loss(ActorSystem& system) {
+  internal::remotes_of(internal::System::of(system)).watches.count_loss();
+}
+
+std::uint64_t watch_losses(ActorSystem& system) {
+  return internal::remotes_of(internal::System::of(system)).watches.losses();
+}
+
+}  // namespace goakt

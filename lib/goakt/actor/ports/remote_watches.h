@@ -6,8 +6,11 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 
+#include <atomic>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -24,7 +27,8 @@ class System;
 
 // Tracks the death watches between this node and others, in both directions. A failed node can
 // neither report that its actors have ended nor cancel its own watches, so this class does both on
-// its behalf. Thread-safe.
+// its behalf. Membership reports the failure of a member. Any other node, an outsider, is probed
+// while there are watches between it and this one. Thread-safe.
 class RemoteWatches {
  public:
   // The limit of remote_watchers(), and the part of it that one node can take.
@@ -42,6 +46,21 @@ class RemoteWatches {
 
   // Notifies all watchers of actors at that node, HOST:PORT, that these have ended.
   void end(const std::string& node, WallTime at) const;
+
+  // As send_watch(), for a local watcher and an actor on an outsider. The watcher also gets
+  // Terminated if that node stays unreachable or is replaced by another process. Returns false, and
+  // does nothing, for an actor on a member.
+  bool watch_outsider(System& system, const Pid& watcher, const Pid& actor,
+                      std::string_view activation);
+  // Call it when any watch of an actor at that node has ended.
+  void forget_watch(std::string_view node, const Pid& watcher, const Pid& actor);
+
+  // See watch_losses.h.
+  void on_node_response(std::string_view node, std::uint64_t process, std::uint64_t losses);
+
+  void count_loss() { ++losses_; }
+
+  std::uint64_t losses() const { return losses_; }
 
   // Count a watcher on that node for an actor of this one. The first returns false at a limit.
   [[nodiscard]] bool add_remote_watcher(const Pid& actor, const std::string& node);
@@ -62,6 +81,29 @@ class RemoteWatches {
     int failed_probes = 0;
   };
 
+  // The actors on one outsider that one actor of this node watches.
+  struct WatchedActors {
+    PidSet all;
+    // The others get Terminated if their request fails, or have been sent one.
+    PidSet confirmed;
+  };
+
+  // The death watches that actors of this node hold on one outsider.
+  struct Outsider {
+    PidSet watchers;  // the keys of by_watcher, in a repeatable order
+    std::unordered_map<Pid, WatchedActors> by_watcher;
+    // One of the actors, for its route. It need not exist any more.
+    std::shared_ptr<const RemoteActor> probed;
+    int failed_probes = 0;
+    std::uint64_t process = 0;  // 0 if the node has not told it
+    std::uint64_t losses = 0;
+    bool needs_renewal = false;
+  };
+
+  void confirm_watch(std::string_view node, const Pid& watcher, const Pid& actor);
+  void probe_outsiders(System& system);
+  void on_outsider_probed(std::string_view node, bool is_reachable);
+
   void probe_nodes(System& system);
   void on_probed(const std::string& node, bool is_reachable);
   // Ends the watches that the actors of that node have begun here, without a notification.
@@ -74,6 +116,9 @@ class RemoteWatches {
   std::unordered_map<std::string, NodeWatchers> by_node_ GOAKT_GUARDED_BY(mutex_);
   std::size_t remote_watchers_ GOAKT_GUARDED_BY(mutex_) = 0;
   bool is_probe_scheduled_ GOAKT_GUARDED_BY(mutex_) = false;
+  std::map<std::string, Outsider, std::less<>> outsiders_ GOAKT_GUARDED_BY(mutex_);
+  bool is_outsider_probe_scheduled_ GOAKT_GUARDED_BY(mutex_) = false;
+  std::atomic<std::uint64_t> losses_{0};
 };
 
 // Returns HOST:PORT of an actor on another node, or an empty string for any other handle.

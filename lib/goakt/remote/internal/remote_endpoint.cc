@@ -2,6 +2,7 @@
 
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/directory.h"
+#include "goakt/actor/ports/watch_losses.h"
 #include "goakt/actor/system_options.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
@@ -281,6 +282,13 @@ void RemoteEndpoint::command(const Address& actor, RemoteCommand command, Durati
       runtime.options().logger.warn("a command for a remote actor failed",
                                     {{"actor", path}, {"reason", status.error().message()}});
   };
+  if (command == RemoteCommand::probe && actor.name() == kNodeProbeName) {
+    const auto lookup = request_about<internalpb::RemoteLookupRequest>(actor, host_, port_);
+    wire::Buffer frame;
+    if (Status written = wire::append_frame(frame, lookup); !written)
+      return ended(std::move(written));
+    return system_messages_->probe(std::string(frame.view()), deadline, ended);
+  }
   switch (command) {
     case RemoteCommand::flush:
     case RemoteCommand::probe:

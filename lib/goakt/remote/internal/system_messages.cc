@@ -1,6 +1,7 @@
 #include "goakt/remote/internal/system_messages.h"
 
 #include "goakt/actor/ports/directory.h"
+#include "goakt/actor/ports/watch_losses.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/random.h"
@@ -51,6 +52,7 @@ void SystemMessages::send(std::string frame, Duration lifetime,
     if (is_closed_ || at_limit(Limit::system_messages, queued_.size() >= kMaxPending)) {
       const auto why =
           is_closed_ ? ErrorCode::remoting_disabled : ErrorCode::remote_send_backpressure;
+      if (!is_closed_) count_if_terminated(frame);
       lock.unlock();
       ++failed_;
       return on_response(fail(why));
@@ -61,6 +63,44 @@ void SystemMessages::send(std::string frame, Duration lifetime,
     queued_.push_back({++last_number_, std::move(frame), now, expiry, std::move(on_response)});
   }
   send_batch();
+}
+
+void SystemMessages::probe(std::string plain, TimePoint deadline,
+                           std::function<void(Status)> done) {
+  // An empty batch has no numbers, so it need not wait for the one in flight.
+  const goaktd::v1::SystemMessagesRequest request;
+  wire::Buffer frame;
+  if (Status written = wire::append_frame(frame, request); !written)
+    return done(std::move(written));
+  // Even a refusal shows that the peer lives. A proxy that accepts and closes connections does not.
+  auto finish = [done = std::move(done)](const Result<duplex::Message>& response) {
+    done(response ? Status() : Status(fail(ErrorCode::unreachable)));
+  };
+  link_->call(
+      net::Bytes::own(std::move(frame)), deadline,
+      [self = shared_from_this(), plain = std::move(plain), deadline,
+       finish = std::move(finish)](const Result<duplex::Message>& response) mutable {
+        if (!response && response.error().is(Link::kNotGoaktd))
+          return self->link_->call(net::Bytes::own(std::move(plain)), deadline, std::move(finish));
+        goaktd::v1::SystemMessagesResponse answer;
+        if (read_response(response, answer))
+          self->report_process(answer.process(), answer.losses());
+        finish(response);
+      },
+      Link::Audience::goaktd);
+}
+
+void SystemMessages::report_process(std::uint64_t process, std::uint64_t losses) {
+  {
+    MutexLock lock(mutex_);
+    if (is_closed_) return;
+  }
+  report_node_response(runtime_.system(), node_, process, losses);
+}
+
+void SystemMessages::count_if_terminated(std::string_view frame) const {
+  const auto parts = wire::parse_frame(frame, wire::FrameKind::request);
+  if (parts && parts->type_name == wire::kTellType) count_watch_loss(runtime_.system());
 }
 
 void SystemMessages::send_batch() {
@@ -103,6 +143,7 @@ void SystemMessages::on_response(Entries batch, const Result<duplex::Message>& r
   goaktd::v1::SystemMessagesResponse responses;
   const Status read = read_system_responses(response, batch.size(), responses);
   if (read) {
+    report_process(responses.process(), responses.losses());
     for (int i = 0; Entry & entry : batch)
       entry.on_response(response_in_frame(responses.frames(i++)));
   } else if (read.error().is(Link::kNotGoaktd)) {
@@ -148,6 +189,7 @@ void SystemMessages::retry_later(Entries batch, const Error& why) {
           next_expiry_ = std::min(next_expiry_, entry->expiry);
       }
     }
+    for (const Entry& entry : expired) count_if_terminated(entry.frame);
     failing_since_ = failing_since_.value_or(now);
     if (!queued_.empty()) {
       const TimePoint retry = now + resend_pause(now - *failing_since_, is_member);

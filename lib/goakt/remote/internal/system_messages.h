@@ -12,6 +12,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <list>
 #include <memory>
 #include <optional>
@@ -50,6 +51,11 @@ class SystemMessages final : public std::enable_shared_from_this<SystemMessages>
   // become a plain tell.
   void send(std::string frame, Duration lifetime, ClientConnection::ResponseHandler on_response);
 
+  // Finds out whether the peer responds, and which process it is (report_node_response).
+  // A peer that is not a goaktd gets the frame `plain` instead. Calls `done` once, on any thread.
+  // Error: unreachable.
+  void probe(std::string plain, TimePoint deadline, std::function<void(Status)> done);
+
   bool is_idle();
   void add_stats(ClientStats& sums);
 
@@ -72,6 +78,9 @@ class SystemMessages final : public std::enable_shared_from_this<SystemMessages>
   // Sends the oldest messages, unless a batch is in flight.
   void send_batch();
   void on_response(Entries batch, const Result<duplex::Message>& response);
+  void report_process(std::uint64_t process, std::uint64_t losses);
+  // Call it for a message that is given up while this node keeps running.
+  void count_if_terminated(std::string_view frame) const;
   void retry_later(Entries batch, const Error& why);
   void schedule_retry(TimePoint time) GOAKT_REQUIRES(mutex_);
   void send_plainly(Entries batch);

@@ -1,5 +1,7 @@
+#include "goakt/actor/ports/watch_losses.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
+#include "goakt/base/random.h"
 #include "goakt/remote/internal/system_messages.h"
 #include "goakt/remote/internal/typed_handlers.h"
 #include "goakt/remote/wire/batch.h"
@@ -49,8 +51,11 @@ bool is_system_message(const wire::Frame& frame) {
 // sender has abandoned arrives late. Thread-safe.
 class SystemInbox {
  public:
-  SystemInbox(const Handlers& handlers, Clock& clock)
-      : handlers_(handlers), clock_(clock), started_(clock.now()) {}
+  SystemInbox(const Handlers& handlers, const RemoteAccess& runtime)
+      : handlers_(handlers),
+        system_(runtime.system()),
+        clock_(runtime.clock()),
+        started_(clock_.now()) {}
 
   RequestResult<goaktd::v1::SystemMessagesResponse> receive(
       const goaktd::v1::SystemMessagesRequest& batch, const Request& request) {
@@ -58,6 +63,8 @@ class SystemInbox {
         static_cast<std::size_t>(batch.messages_size()) > SystemMessages::kMaxBatchMessages)
       return reject(RemoteCode::invalid_argument, "the batch of system messages is too large");
     goaktd::v1::SystemMessagesResponse response;
+    response.set_process(process_);
+    response.set_losses(watch_losses(system_));
     std::map<std::uint64_t, std::string> responses;
     MutexLock lock(mutex_);
     Sender& sender = sender_of(batch.sender());
@@ -116,8 +123,10 @@ class SystemInbox {
   }
 
   const Handlers& handlers_;
+  ActorSystem& system_;
   Clock& clock_;
   const TimePoint started_;
+  const std::uint64_t process_ = Rng::local()() | 1;
   Mutex mutex_;
   std::map<std::uint64_t, Sender> senders_ GOAKT_GUARDED_BY(mutex_);
   std::uint64_t uses_ GOAKT_GUARDED_BY(mutex_) = 0;
@@ -128,7 +137,7 @@ class SystemInbox {
 void add_system_requests(Handlers& handlers, HandlerContext& node) {
   handle<goaktd::v1::SystemMessagesRequest>(
       handlers,
-      [inbox = std::make_shared<SystemInbox>(handlers, node.runtime.clock())](
+      [inbox = std::make_shared<SystemInbox>(handlers, node.runtime)](
           const auto& batch, const Request& request) { return inbox->receive(batch, request); });
 }
 
