@@ -42,10 +42,10 @@ def running(node):
 
 
 @contextlib.contextmanager
-def single_node(folder, **environment):
+def single_node(folder, *flags, **environment):
     """Each call is another process with the same data directory."""
     (folder / "node.log").unlink(missing_ok=True)
-    with Node(folder, plugin_flag(), f"--data.dir={folder}/data", environment=environment) as node:
+    with Node(folder, plugin_flag(), f"--data.dir={folder}/data", *flags, environment=environment) as node:
         yield node.ready()
 
 
@@ -167,6 +167,62 @@ def test_a_start_hook_takes_the_place_of_a_stored_actor(folder):
         with single_node(folder, STORED_HOOK="1") as node:
             assert add(node, "hooked", 1) == expected
             node.stop()
+
+
+def listed(*entries):
+    """Returns the flag for these entries of [[actors]], whose default kind is stored.sum."""
+    return "--actors=" + ", ".join(json.dumps({"kind": "stored.sum", **entry}) for entry in entries)
+
+
+def has_a_stash(node, path):
+    return request(node, "GET", f"/v1/actors/{path.replace('/', '%2F')}")[1]["stash"]["enabled"]
+
+
+def stored_names(folder):
+    with contextlib.closing(sqlite3.connect(folder / "data/state.db")) as database:
+        return [name for (name,) in database.execute("SELECT name FROM stored_actors ORDER BY name")]
+
+
+def test_a_single_node_stores_the_children_of_operators_below_listed_and_hooked_actors(folder):
+    site, pump, gone = {"name": "site"}, {"name": "pump", "parent": "site"}, {"name": "gone", "parent": "site"}
+    paths = ("site/meter", "site/pump/valve", "hooked/guest")
+    with single_node(folder, listed(site, pump, gone), STORED_HOOK="1") as node:
+        for number, path in enumerate(paths, 1):
+            parent, name = path.rsplit("/", 1)
+            create_actor(node, {"name": name, "parent": "/" + parent, "kind": "stored.sum", "stash": True})
+            add(node, path, number)
+        node.stop()
+    # The file decides which of its actors exist, and their options.
+    for expected, has_stash in (([1, 2, 3], True), ([1, 2, 3], False), ([0, 0, 0], False)):
+        with single_node(folder, listed({**site, "stash": has_stash}, {**pump, "stash": has_stash}), STORED_HOOK="1") as node:
+            assert sums(node, *paths) == expected
+            assert running(node) == sorted(("hooked", "site", "site/pump", *paths))
+            assert [has_a_stash(node, path) for path in ("site", "site/pump", *paths)] == [has_stash] * 2 + [True] * 3
+            if has_stash:  # The other processes are killed.
+                node.stop()
+
+
+def test_the_stored_children_of_an_actor_that_is_no_longer_listed_wait_for_it(folder):
+    names = ("kept", "discarded", "emptied", "replaced")
+    with single_node(folder, listed(*({"name": name} for name in names))) as node:
+        for name in names:
+            node.ctl("spawn", "pump", "--parent", name, "--kind", "stored.sum")
+            add(node, f"{name}/pump", 7)
+        node.ctl("stop", "--yes", "emptied/pump")
+        node.stop()
+    with single_node(folder, listed({"name": "replaced", "kind": "stored.gauge"})) as node:
+        assert running(node) == ["replaced"]
+        assert "replaced by one of another kind" in node.log_path.read_text()
+        assert "its stored children wait" in str(check_says(node, {"waiting": "2 actors"}))
+        node.ctl("stop", "--yes", "discarded")
+        node.stop()
+    assert stored_names(folder) == ["kept"]
+    with single_node(folder, listed({"name": "kept"})) as node:
+        assert sums(node, "kept/pump") == [7]
+        check_says_healthy(node)
+        node.stop()
+    with single_node(folder) as node:
+        assert running(node) == []
 
 
 def test_a_node_starts_although_a_listed_actor_cannot_read_its_snapshot(folder):

@@ -165,6 +165,12 @@ Status StoredActors::restore_page(storage::StoredListing& listing) {
     strand_->run([&] { is_known = writer_->contains(row.name); });
     if (!record || is_known) continue;
     if (set_waiting(row.name, "it is starting")) untried.insert(row.name);
+    // The row stays, because the entry or the plugin may be missing by mistake.
+    if (!record->relocatable) {
+      on_failed(row.name, Error(ErrorCode::actor_not_found,
+                                "its stored children wait until [[actors]] or code spawns it"));
+      continue;
+    }
     auto spawn = deps_.make_actor(Descendant{row.name, record->kind, record->options});
     if (!spawn) {
       on_failed(row.name, spawn.error());

@@ -80,23 +80,7 @@ coro::Task<Result<bool>> StoredActors::is_abandoned(std::string name) {
       record->address.incarnation() == kOffered;
 }
 
-// -- The lives of actors
-
-void StoredActors::on_child_started(const Pid& child) {
-  if (!has_stored_) return;
-  const std::string address = child.path();
-  const std::string path(exact_name(address));
-  const std::string name(top_level_path(path));
-  auto options = remote::encode_child_options(LocalActors::options_of(child).actor);
-  if (!options) return;
-  Descendant stored{path, child.kind(), *std::move(options)};
-  strand_->run([&] {
-    RowWriter::Tree* const tree = writer_->find(name);
-    if (tree == nullptr) return;
-    const bool is_new = tree->children.insert_or_assign(path, std::move(stored)).second;
-    if (is_new) writer_->touch(name);
-  });
-}
+// -- State
 
 bool StoredActors::has_unread_row(const std::string& name) {
   bool is_unread = false;
@@ -108,24 +92,6 @@ bool StoredActors::has_unread_row(const std::string& name) {
     });
   return is_unread;
 }
-
-void StoredActors::on_ended(std::string_view path, bool is_final) {
-  if (!has_stored_) return;
-  const std::string name(top_level_path(path));
-  strand_->run([&] {
-    RowWriter::Tree* const tree = writer_->find(name);
-    if (tree == nullptr) return;
-    if (name != path) {
-      if (is_final && tree->children.erase(std::string(path)) != 0) writer_->touch(name);
-    } else if (is_final) {
-      writer_->end(name);
-    } else {
-      writer_->let_go(name);
-    }
-  });
-}
-
-// -- State
 
 Status StoredActors::set_state(const std::string& name, const SavedTree& tree) {
   RowWriter::Tree* const row = writer_->find(name);

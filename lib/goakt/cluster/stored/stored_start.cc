@@ -1,5 +1,6 @@
-// What a top-level actor gets from its row when it starts.
+// Which actors are stored, and what a top-level actor gets from its row when it starts.
 
+#include "goakt/actor/lookup.h"
 #include "goakt/actor/ports/checkpoint.h"
 #include "goakt/actor/ports/local_actors.h"
 #include "goakt/actor/ports/prepared_spawn.h"
@@ -9,12 +10,14 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/formats/type_names.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/stored/await.h"
 #include "goakt/cluster/stored/stored_actors.h"
 #include "goakt/remote/actor_calls.h"
+#include "goakt/remote/child_options.h"
 #include "goakt/remote/wire/stored_tree.h"
 
 #include <algorithm>
@@ -65,6 +68,20 @@ std::optional<std::string> snapshots_in(const Arrival& arrival) {
 
 NodeSession process_of_member(const Member& member) {
   return {member.address(), member.birthdate.time_since_epoch().count()};
+}
+
+bool can_be_stored(const Pid& actor, const StoredActors::Dependencies& deps) {
+  return actor.is_relocatable() && deps.is_relocatable(actor.kind()) &&
+         LocalActors::passivation_of(actor).kind() == Passivation::Kind::long_lived;
+}
+
+// On a standalone node, an actor of the configuration or of code has a row only while operators
+// have children below it. Its record is not relocatable, so that the row alone never starts it: it
+// may have been removed from the file or the code, which also decide its options.
+bool is_only_for_children(const std::string& encoded_record) {
+  if (encoded_record.empty()) return false;
+  const auto record = ActorRecord::decode(encoded_record);
+  return record && !record->relocatable;
 }
 
 }  // namespace
@@ -142,6 +159,8 @@ class StoredActors::Start final : public internal::StoredStart,
   }
 
   Status finish(Status started) override {
+    // Otherwise restore() could still list the row, and report it as waiting.
+    if (started && is_row_obsolete()) static_cast<void>(stored_.commit(name_));
     if (!arrival_) return started;
     auto verdict = await_arrival(*stored_.deps_.system, *arrival_, std::move(started));
     if (verdict) return {};
@@ -188,6 +207,9 @@ class StoredActors::Start final : public internal::StoredStart,
 
   bool is_offered() const { return former_ && former_->address.incarnation() == kOffered; }
 
+  // The row was there only for children, and has none for an actor of this kind.
+  bool is_row_obsolete() const { return is_only_for_children_ && !arrival_; }
+
   // A checkpoint stays until the next one, but the snapshots of a planned stop are used once.
   void keep_checkpoint() {
     if (interval_ > Duration::zero()) tree_.state.reset();
@@ -205,8 +227,10 @@ class StoredActors::Start final : public internal::StoredStart,
 
   Status read(const storage::StoredRow& row) {
     const auto record = ActorRecord::decode(row.record);
+    is_only_for_children_ = !is_wanted_ && is_only_for_children(row.record);
+    if (is_only_for_children_) tree_.record = row.record;
     if (!record || !names::is_same_type(record->kind, tree_.actor.kind())) {
-      if (!row.state.empty())
+      if (!row.state.empty() || !row.children.empty())
         stored_.deps_.log.warn(
             "a stored actor is replaced by one of another kind, and its state ends",
             {{"actor", name_}});
@@ -238,7 +262,9 @@ class StoredActors::Start final : public internal::StoredStart,
       if (tree_.hold.use_count() != 0 && !actor.is_running() && !actor.is_suspended()) return;
       stored_.writer_->add(name_, std::move(tree_), token_,
                            has_moved_ || former_.has_value() || token_ != 0);
-      if (interval_ > Duration::zero())
+      if (is_row_obsolete())
+        stored_.writer_->end(name_);
+      else if (interval_ > Duration::zero())
         stored_.strand_->start(stored_.keep_checkpoints(actor, name_, interval_, probation_));
       else if (probation_ != 0)
         stored_.strand_->start(await_verdict(stored_, actor, name_, probation_));
@@ -255,6 +281,7 @@ class StoredActors::Start final : public internal::StoredStart,
   const bool is_wanted_;
   const bool has_row_;
   bool has_moved_ = false;
+  bool is_only_for_children_ = false;
   // Not 0 if the row gets the snapshots of the arrival.
   std::uint64_t probation_ = 0;
   RowWriter::Tree tree_;
@@ -270,9 +297,7 @@ std::shared_ptr<internal::StoredStart> StoredActors::prepare(const Pid& actor) {
   if (!is_open_) return nullptr;
   const bool is_standalone = deps_.registry == nullptr;
   if (is_standalone && is_complete_ && special_names_ == 0) return nullptr;
-  if (!actor.is_relocatable() || !deps_.is_relocatable(actor.kind()) ||
-      LocalActors::passivation_of(actor).kind() != Passivation::Kind::long_lived)
-    return nullptr;
+  if (!can_be_stored(actor, deps_)) return nullptr;
   if (!is_standalone) return std::make_shared<Start>(*this, actor, std::string(), true, false);
 
   MutexLock lock(mutex_);
@@ -287,6 +312,68 @@ std::shared_ptr<internal::StoredStart> StoredActors::prepare(const Pid& actor) {
   record.relocatable = true;
   record.options = *std::move(options);
   return std::make_shared<Start>(*this, actor, record.encode(), is_wanted, has_row);
+}
+
+void StoredActors::on_child_started(const Pid& child) {
+  if (!has_stored_ && special_names_ == 0) return;
+  const std::string address = child.path();
+  const std::string path(exact_name(address));
+  const std::string name(top_level_path(path));
+  auto options = remote::encode_child_options(LocalActors::options_of(child).actor);
+  if (!options) return;
+  Descendant stored{path, child.kind(), *std::move(options)};
+
+  MutexLock lock(mutex_);
+  const bool is_wanted = expected_.contains(path);
+  const bool may_have_row = !is_complete_ || waiting_.contains(name);
+  lock.unlock();
+  // The tree that the child needs, if its top-level actor is not stored.
+  std::optional<RowWriter::Tree> first;
+  Duration interval = Duration::zero();
+  if (is_wanted && !name.starts_with(GrainId::kPathPrefix)) {
+    // It cannot end while its descendant starts.
+    const Pid top = LocalActors(*deps_.system).find(name);
+    const auto top_address = Address::parse(top.path());
+    if (top_address && can_be_stored(top, deps_)) {
+      const ActorRecord record{*top_address, top.kind()};
+      first = RowWriter::Tree{top, record.encode(), {}, std::string()};
+      first->is_unread = may_have_row;
+      interval = checkpoint_interval_of(top);
+      has_stored_ = true;
+    }
+  }
+  strand_->run([&] {
+    if (first && writer_->find(name) == nullptr) {
+      writer_->add(name, *first, 0, may_have_row);
+      if (interval > Duration::zero())
+        strand_->start(keep_checkpoints(first->actor, name, interval, 0));
+    }
+    RowWriter::Tree* const tree = writer_->find(name);
+    // The children of the configuration come from outside too, but only the file may start them.
+    if (tree == nullptr || (!is_wanted && is_only_for_children(tree->record))) return;
+    const bool is_new = tree->children.insert_or_assign(path, std::move(stored)).second;
+    if (is_new) writer_->touch(name);
+  });
+}
+
+void StoredActors::on_ended(std::string_view path, bool is_final) {
+  if (!has_stored_) return;
+  const std::string name(top_level_path(path));
+  strand_->run([&] {
+    RowWriter::Tree* const tree = writer_->find(name);
+    if (tree == nullptr) return;
+    if (name != path) {
+      if (!is_final || tree->children.erase(std::string(path)) == 0) return;
+      if (tree->children.empty() && !tree->is_unread && is_only_for_children(tree->record))
+        writer_->end(name);
+      else
+        writer_->touch(name);
+    } else if (is_final) {
+      writer_->end(name);
+    } else {
+      writer_->let_go(name);
+    }
+  });
 }
 
 coro::Task<Result<StoredTable::Row>> StoredActors::find_row(std::string name, bool continues) {

@@ -1,8 +1,10 @@
 #include "goakt/node/operations/lasting_changes.h"
 
+#include "goakt/actor/lookup.h"
 #include "goakt/base/address.h"
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/stored/stored_actors.h"
+#include "goakt/node/operations/lookup.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 
@@ -40,6 +42,15 @@ Status commit_on_its_node(const LocalNode& node, const Address& actor) {
       .get();
 }
 
+// A request may name the parent by its address, or by the end of its path.
+std::string whole_path_of(const LocalNode& node, const SpawnRequest& request) {
+  if (request.parent.empty()) return request.name;
+  const Result<Pid> parent = find_here(node, request.parent);
+  if (!parent) return request.full_name();
+  const std::string address = parent->path();
+  return std::string(exact_name(address)) + "/" + request.name;
+}
+
 }  // namespace
 
 Status store_spawn(const LocalNode& node, const Address& actor, const StopActor& undo) {
@@ -54,7 +65,7 @@ Status store_spawn(const LocalNode& node, const Address& actor, const StopActor&
 
 Result<Pid> spawn_and_store(const LocalNode& node, const Spawner& spawner,
                             const SpawnRequest& request) {
-  const auto expected = node.stored().expect(request.full_name());
+  const auto expected = node.stored().expect(whole_path_of(node, request));
   GOAKT_TRY(const Pid actor, spawner.spawn(request));
   const auto address = Address::parse(actor.path());
   if (!address) return actor;  // It has ended already.
