@@ -131,7 +131,7 @@ goakt_planted_fault(evacuated-without-descendants cluster/placement/packed_tree.
 set(stored cluster/stored/stored_actors.cc)
 goakt_planted_fault(spawn-acknowledged-early node/operations/lasting_changes.cc
   "store_spawn(node, *address, undo)" "Status()" --stored-with-one-url)
-goakt_planted_fault(stop-not-stored ${stored} "writer_->end(name)" "writer_->let_go(name)" --stored-with-majority)
+goakt_planted_fault(stop-not-stored cluster/stored/stored_start.cc "writer_->end(name)" "writer_->let_go(name)" --stored-with-majority)
 goakt_planted_fault(checkpoint-not-renewed ${stored} "activity == saved_activity" "saved_activity != 0" --stored-late-checkpoints)
 goakt_planted_fault(snapshot-used-twice cluster/stored/stored_start.cc
   "children_from_outside(saved.descendants)" "tree_.state.reset(), children_from_outside(saved.descendants)" --stored-with-etcd)
