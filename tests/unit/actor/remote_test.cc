@@ -40,7 +40,7 @@ class Kept final : public RemoteRoute {
   void watch(const Address& actor, const Pid& watcher, std::function<void(Status)> done) override {
     lines.push_back("watch " + actor.text() + " " + watcher.path());
     if (missing.contains(actor.text())) return done(fail(ErrorCode::actor_not_found));
-    done(is_down ? Status(fail(ErrorCode::unreachable)) : Status());
+    done(is_down || refuses_watches ? Status(fail(ErrorCode::unreachable)) : Status());
   }
 
   void unwatch(const Address& actor, const Pid& watcher) override {
@@ -65,6 +65,7 @@ class Kept final : public RemoteRoute {
   std::set<std::string> starting;  // denied once
   std::set<std::string> missing;   // cannot be watched
   int probes = 0;
+  bool refuses_watches = false;
   ErrorCode denial = ErrorCode::address_not_found;
   bool is_down = false;
 };
@@ -282,6 +283,18 @@ TEST_CASE("watches of an outsider are renewed once after it has given up a Termi
   f.respond(7, 1);
   f.pass(30, false);
   CHECK(f.route->lines.size() == 2);
+  CHECK(f.ended == std::vector<std::string>{f.other_path});
+}
+
+TEST_CASE("a renewal that does not reach an outsider ends no watch, and is repeated") {
+  OutsiderFixture f;
+  f.route->refuses_watches = true;
+  f.respond(7, 1);
+  f.pass(15, false);
+  CHECK(f.ended.empty());
+  f.route->refuses_watches = false;
+  f.route->missing.insert(f.other_path);
+  f.pass(10, false);
   CHECK(f.ended == std::vector<std::string>{f.other_path});
 }
 

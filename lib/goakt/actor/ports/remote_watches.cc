@@ -10,6 +10,7 @@
 #include "goakt/base/assert.h"
 #include "goakt/base/limits.h"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 #include <vector>
@@ -67,12 +68,22 @@ void report_lost_actor(const Pid& watcher, const Pid& actor) {
   notify_terminated({watcher}, actor, actor.path(), PidAccess::cell(watcher)->system->clock.wall());
 }
 
+// The node may only be cut off, and would then keep the watcher until the actor ends.
+void give_up_watch(const Pid& watcher, const Pid& actor) {
+  send_unwatch(actor, watcher);
+  report_lost_actor(watcher, actor);
+}
+
 // Unlike a first watch, it reports a missing actor also without notify_watch_of_dead.
 void renew_remote_watch(const Pid& watcher, const Pid& actor) {
   const auto remote = remote_actor(actor);
   if (!remote) return;
-  remote->route->watch(remote->address, watcher, [watcher, actor](const Status& watched) {
-    if (!watched) post_if_watched({WatchesOfActor{watcher, {actor}}}, report_lost_actor);
+  const std::string node(remote->address.host_port());
+  remote->route->watch(remote->address, watcher, [node, watcher, actor](const Status& watched) {
+    if (watched) return;
+    if (watched.error().is(ErrorCode::actor_not_found))
+      return post_if_watched({WatchesOfActor{watcher, {actor}}}, report_lost_actor);
+    remotes_of(*PidAccess::cell(watcher)->system).watches.renew_later(node);
   });
 }
 
@@ -115,8 +126,10 @@ void RemoteWatches::end(const std::string& node, WallTime at) const {
 bool RemoteWatches::watch_outsider(System& system, const Pid& watcher, const Pid& actor,
                                    std::string_view activation) {
   const auto remote = remote_actor(actor);
-  if (!remote || is_member_(remote->address.host_port())) return false;
+  // The handles that stand in for local actors have the address of this node.
+  if (!remote || remote->address.text().starts_with(system.address_prefix())) return false;
   const std::string node(remote->address.host_port());
+  if (is_member_(node)) return false;
   bool is_scheduled = false;
   {
     MutexLock lock(mutex_);
@@ -165,6 +178,12 @@ void RemoteWatches::forget_watch(std::string_view node, const Pid& watcher, cons
   outsiders_.erase(found);
 }
 
+void RemoteWatches::renew_later(std::string_view node) {
+  MutexLock lock(mutex_);
+  const auto found = outsiders_.find(node);
+  if (found != outsiders_.end()) found->second.needs_renewal = true;
+}
+
 void RemoteWatches::on_node_response(std::string_view node, std::uint64_t process,
                                      std::uint64_t losses) {
   std::vector<WatchesOfActor> ended;
@@ -191,10 +210,13 @@ void RemoteWatches::probe_outsiders(System& system) {
   std::vector<std::shared_ptr<const RemoteActor>> receivers;
   {
     MutexLock lock(mutex_);
-    for (const auto& [node, outsider] : outsiders_) receivers.push_back(outsider.probed);
-    is_outsider_probe_scheduled_ = !receivers.empty();
+    is_outsider_probe_scheduled_ = !outsiders_.empty();
+    if (outsiders_.empty()) return;
+    const auto has_confirmed = [](const auto& one) { return !one.second.confirmed.empty(); };
+    for (const auto& [node, outsider] : outsiders_)
+      if (std::ranges::any_of(outsider.by_watcher, has_confirmed))
+        receivers.push_back(outsider.probed);
   }
-  if (receivers.empty()) return;
   system.timers.after(kOutsiderProbeInterval, [this, &system] { probe_outsiders(system); });
   for (const auto& receiver : receivers) {
     const std::string node(receiver->address.host_port());
@@ -229,7 +251,7 @@ void RemoteWatches::on_outsider_probed(std::string_view node, bool is_reachable)
       watches.push_back({watcher, is_reachable ? confirmed.list() : confirmed.take()});
     }
   }
-  post_if_watched(std::move(watches), is_reachable ? &renew_remote_watch : &report_lost_actor);
+  post_if_watched(std::move(watches), is_reachable ? &renew_remote_watch : &give_up_watch);
 }
 
 bool RemoteWatches::add_remote_watcher(const Pid& actor, const std::string& node) {

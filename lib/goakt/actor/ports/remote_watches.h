@@ -27,8 +27,8 @@ class System;
 
 // Tracks the death watches between this node and others, in both directions. A failed node can
 // neither report that its actors have ended nor cancel its own watches, so this class does both on
-// its behalf. Membership reports the failure of a member. Any other node, an outsider, is probed
-// while there are watches between it and this one. Thread-safe.
+// its behalf. Membership reports the failure of a member that is a goaktd. Any other node, an
+// outsider, is probed while there are watches between it and this one. Thread-safe.
 class RemoteWatches {
  public:
   // The limit of remote_watchers(), and the part of it that one node can take.
@@ -54,6 +54,8 @@ class RemoteWatches {
                       std::string_view activation);
   // Call it when any watch of an actor at that node has ended.
   void forget_watch(std::string_view node, const Pid& watcher, const Pid& actor);
+  // Sends the watches of that outsider again after its next successful probe.
+  void renew_later(std::string_view node);
 
   // See watch_losses.h.
   void on_node_response(std::string_view node, std::uint64_t process, std::uint64_t losses);
