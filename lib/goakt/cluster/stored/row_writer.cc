@@ -43,6 +43,7 @@ void RowWriter::add(const std::string& name, Tree tree, std::int64_t token, bool
   Entry& entry = entries_[name];
   if (tree.hold.use_count() != 0) urgent_.set();
   entry.tree = std::move(tree);
+  entry.tree->number = ++last_change_;
   if (token != 0) entry.token = token;
   entry.may_have_row = entry.may_have_row || may_have_row;
   touch(name);

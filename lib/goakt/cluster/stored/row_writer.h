@@ -49,6 +49,8 @@ class RowWriter {
     std::shared_ptr<void> hold = {};
     // It has started during an outage of the database, and may have a row that it has not read.
     bool is_unread = false;
+    // Is set by add(), and tells this tree from an earlier one of the same actor.
+    std::uint64_t number = 0;
   };
 
   RowWriter(coro::Strand& strand, StoredTable& table, std::string owner, Names names, Logger log);

@@ -115,9 +115,11 @@ coro::Task<> StoredActors::keep_checkpoints(Pid actor, std::string name, Duratio
   // A roll that nobody continues never has a verdict.
   constexpr Duration kMaxWaitForVerdict = std::chrono::minutes(5);
   const TimePoint end_of_wait = strand_->now() + kMaxWaitForVerdict;
-  const auto is_current = [&] {
+  const RowWriter::Tree* const first = writer_->find(name);
+  if (first == nullptr || first->actor != actor) co_return;
+  const auto is_current = [&, number = first->number] {
     const RowWriter::Tree* const tree = writer_->find(name);
-    return !is_saving_ && tree != nullptr && tree->actor == actor;
+    return !is_saving_ && tree != nullptr && tree->number == number;
   };
   std::uint64_t saved_activity = 0;
   bool is_saved = false;

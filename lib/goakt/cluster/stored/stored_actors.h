@@ -82,6 +82,7 @@ class GOAKT_INTERNAL_API StoredActors final : public internal::StoredHooks {
   // -- For operators. The errors are those of the database, and request_timeout.
 
   // On a standalone node, only an actor that is spawned while this result exists is stored.
+  // For a child, its top-level actor is stored with it.
   [[nodiscard]] std::shared_ptr<void> expect(const std::string& name);
   // Waits until the tree of a local actor, or its end, is in the database. Succeeds if it is not
   // stored. Further error: relocation_in_progress.

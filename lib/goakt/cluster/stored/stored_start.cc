@@ -407,7 +407,12 @@ coro::Task<Status> StoredActors::catch_up(std::string name) {
   if (tree == nullptr || !std::exchange(tree->is_unread, false) || !row) co_return Status();
   const auto record = ActorRecord::decode(row->record);
   if (!record || !names::is_same_type(record->kind, tree->actor.kind())) co_return Status();
-  if (!row->state.empty()) {
+  // On a standalone node, only the configuration or code can start the other actors again.
+  const bool can_restart = deps_.registry != nullptr || record->relocatable;
+  if (!row->state.empty() && !can_restart) {
+    deps_.log.warn("a tree loses its snapshots, because it has started without the database",
+                   {{"actor", name}});
+  } else if (!row->state.empty()) {
     // Only a start can use the snapshots, and the next write of this tree would replace them.
     deps_.log.warn("a tree starts again with its snapshots, because the database has returned",
                    {{"actor", name}});
