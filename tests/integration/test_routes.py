@@ -10,6 +10,8 @@ from support.admin import admin_of, metric, post
 from support.api import REQUEST_TIMEOUT_MS
 from support.cluster import NO_DRAIN, Cluster, three_nodes, wait_for_members
 from support.go_peers import report, string
+from support.node import Node
+from support.ports import free_ports
 from support.waiting import eventually
 
 # The commands "tell-many" and "address-many" use 10,000 names each. So many of them exceed the capacity of every table.
@@ -97,6 +99,27 @@ def test_a_watch_that_cannot_begin_ends_with_terminated(folder):
         for address in (missing, unreachable):
             string(node, "watcher", f"watch {address}")
         eventually("both watches end", lambda: set(report(node, "watcher").split()) == {missing, unreachable}, 20)
+
+
+@pytest.mark.slow
+def test_a_watch_of_another_standalone_node_ends_when_that_node_restarts(folder):
+    plugin = f"--plugin={build.plugin('interop_plugin')}"
+    own_port, port = free_ports(2)
+    address = f"goakt://goakt@127.0.0.1:{port}/echo"
+
+    def watched_node(name):
+        return Node(folder / name, plugin, f"--remoting.port={port}")
+
+    with Node(folder / "watching", plugin, f"--remoting.port={own_port}") as node:
+        node.ready().ctl("spawn", "watcher", "--kind", "interop.watcher")
+        with watched_node("first") as first:
+            first.ready().ctl("spawn", "echo", "--kind", "main.echo")
+            string(node, "watcher", f"watch {address}")
+            eventually("the watch is confirmed", lambda: metric(node, "goakt_remoting_system_messages_pending") == 0)
+        with watched_node("second") as second:
+            second.ready().ctl("spawn", "echo", "--kind", "main.echo")
+            assert eventually("the watch ends", lambda: report(node, "watcher"), 30) == address
+            assert node.said("the watched actors of a node count as terminated")[0]["reason"] == "it has restarted"
 
 
 def resident_megabytes(node):

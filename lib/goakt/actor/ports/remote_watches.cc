@@ -64,6 +64,16 @@ void post_if_watched(std::vector<WatchesOfActor> watches, WatchAction action) {
   }
 }
 
+void log_ended_watches(const std::vector<WatchesOfActor>& watches, std::string_view node,
+                       const char* reason) {
+  std::size_t count = 0;
+  for (const WatchesOfActor& each : watches) count += each.actors.size();
+  if (count == 0) return;
+  PidAccess::cell(watches.front().watcher)
+      ->system->options.logger.warn("the watched actors of a node count as terminated",
+                                    {{"peer", node}, {"watches", count}, {"reason", reason}});
+}
+
 void report_lost_actor(const Pid& watcher, const Pid& actor) {
   notify_terminated({watcher}, actor, actor.path(), PidAccess::cell(watcher)->system->clock.wall());
 }
@@ -203,6 +213,7 @@ void RemoteWatches::on_node_response(std::string_view node, std::uint64_t proces
     outsider.process = process;
     outsider.losses = losses;
   }
+  log_ended_watches(ended, node, "it has restarted");
   post_if_watched(std::move(ended), report_lost_actor);
 }
 
@@ -251,7 +262,9 @@ void RemoteWatches::on_outsider_probed(std::string_view node, bool is_reachable)
       watches.push_back({watcher, is_reachable ? confirmed.list() : confirmed.take()});
     }
   }
-  post_if_watched(std::move(watches), is_reachable ? &renew_remote_watch : &give_up_watch);
+  if (is_reachable) return post_if_watched(std::move(watches), renew_remote_watch);
+  log_ended_watches(watches, node, "it has been unreachable for a minute");
+  post_if_watched(std::move(watches), give_up_watch);
 }
 
 bool RemoteWatches::add_remote_watcher(const Pid& actor, const std::string& node) {
