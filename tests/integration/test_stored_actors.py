@@ -225,6 +225,17 @@ def test_the_stored_children_of_an_actor_that_is_no_longer_listed_wait_for_it(fo
         assert running(node) == []
 
 
+def test_an_empty_apply_starts_a_listed_actor_that_was_stopped_before_a_restart(folder):
+    with single_node(folder, listed({"name": "site"})) as node:
+        node.ctl("stop", "--yes", "site")
+        node.stop()
+    with single_node(folder, listed({"name": "site"})) as node:
+        assert running(node) == []
+        assert "echo {} | goaktctl apply --source none -f -" in node.said("actor not started")[0]["reason"]
+        node.ctl("apply", "--source", "none", "-f", "-", stdin="{}\n")
+        assert running(node) == ["site"]
+
+
 def test_a_node_starts_although_a_listed_actor_cannot_read_its_snapshot(folder):
     entry = '--actors={"name": "listed", "kind": "stored.sum"}'
     with Postgres(folder) as database:

@@ -167,8 +167,10 @@ Status StoredActors::restore_page(storage::StoredListing& listing) {
     if (set_waiting(row.name, "it is starting")) untried.insert(row.name);
     // The row stays, because the entry or the plugin may be missing by mistake.
     if (!record->relocatable) {
-      on_failed(row.name, Error(ErrorCode::actor_not_found,
-                                "its stored children wait until [[actors]] or code spawns it"));
+      on_failed(row.name,
+                Error(ErrorCode::actor_not_found,
+                      "its stored children wait until [[actors]] or code spawns it, "
+                      "relocatable and without passivation; goaktctl stop discards them"));
       continue;
     }
     auto spawn = deps_.make_actor(Descendant{row.name, record->kind, record->options});

@@ -93,7 +93,9 @@ Result<std::string> spawn_listed(node::Node& node, const SpawnRequest& actor,
     return unexpected(actor_error(actor, "is declared by the source " + other->value.source)
                           .with_hint("remove it from the configuration, or from that source"));
   if (declarations::hold_of(stored, path) == declarations::Hold::stopped)
-    return std::string("an operator has stopped it; the next goaktctl apply starts it again");
+    return std::string(
+        "an operator has stopped it; the next apply starts it again, even an empty one: "
+        "echo {} | goaktctl apply --source none -f -");
   const bool lacks_parent = !actor.parent.empty() && !find_here(local, actor.parent);
   const cluster::ClusterView view = local.view();
   const bool is_clustered = local.cluster() != nullptr;
@@ -117,7 +119,10 @@ Result<std::string> spawn_listed(node::Node& node, const SpawnRequest& actor,
   if (lacks_parent)
     return unexpected(actor_error(actor, "its parent " + actor.parent + " does not exist")
                           .with_hint("list the parent before its children"));
-  return unexpected(listed_start_error(actor, pid.error()));
+  Error error = listed_start_error(actor, pid.error());
+  if (pid.error().is(ErrorCode::actor_already_exists) && !actor.parent.empty())
+    error = std::move(error).with_hint("start without this entry, and run: goaktctl stop " + path);
+  return unexpected(std::move(error));
 }
 
 // After a migration, the store refuses a member until its next exchange with the lease.
