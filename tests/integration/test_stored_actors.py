@@ -233,7 +233,7 @@ def test_an_empty_apply_starts_a_listed_actor_that_was_stopped_before_a_restart(
         assert running(node) == []
         assert "echo {} | goaktctl apply --source none -f -" in node.said("actor not started")[0]["reason"]
         node.ctl("apply", "--source", "none", "-f", "-", stdin="{}\n")
-        assert running(node) == ["site"]
+        eventually("it runs again", lambda: running(node) == ["site"])
 
 
 def test_a_node_starts_although_a_listed_actor_cannot_read_its_snapshot(folder):
