@@ -88,20 +88,20 @@ void for_each_field(T& value, const Visit& visit) {
 template <class T>
 void write_field(Fields& message, int number, const T& value) {
   if constexpr (Text<T>) {
-    *message.AddLengthDelimited(number) = to_record_text(value);
+    message.AddLengthDelimited(number, to_record_text(value));
   } else if constexpr (std::is_integral_v<T> || std::is_enum_v<T>) {
     message.AddVarint(number, static_cast<std::uint64_t>(value));
   } else if constexpr (Is<T, WallTime>) {
     codec::write_field(message, number, value.time_since_epoch().count());
   } else if constexpr (Is<T, std::string>) {
-    *message.AddLengthDelimited(number) = value;
+    message.AddLengthDelimited(number, value);
   } else if constexpr (kIsA<T, std::optional>) {
     if (value) codec::write_field(message, number, *value);
   } else if constexpr (kIsA<T, std::vector> || kIsA<T, std::map>) {
     for (const auto& item : value) codec::write_field(message, number, item);
   } else {
     static_assert(Struct<T> || kIsA<T, std::pair>, "the type has no record_fields()");
-    *message.AddLengthDelimited(number) = records::encode(value);
+    message.AddLengthDelimited(number, records::encode(value));
   }
 }
 
@@ -127,11 +127,12 @@ bool read_field(const Field& field, T& value) {
     return codec::read_field(field, entry) && value.insert(std::move(entry)).second;
   } else {
     if (field.type() != Field::TYPE_LENGTH_DELIMITED) return false;
-    const auto& bytes = field.length_delimited();
+    // Newer versions of protobuf return a view.
+    std::string bytes(field.length_delimited());
     if constexpr (Text<T>)
       from_record_text(bytes, value);
     else if constexpr (Is<T, std::string>)
-      value = bytes;
+      value = std::move(bytes);
     else
       return codec::read_message(bytes, value);
     return true;
