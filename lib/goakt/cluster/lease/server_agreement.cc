@@ -70,6 +70,10 @@ bool ServerAgreement::is_current(TimePoint now) const {
   return !has_failed_since_ && lease_.read_at > now - kMaxReportAge;
 }
 
+bool ServerAgreement::has_just_reached_server() const {
+  return reached_since_ + kComparisonTime > lease_.read_at;
+}
+
 ServerReport ServerAgreement::report(TimePoint now) const {
   // Such a node commits nothing.
   if (lease_.role == StoreRole::superseded) return {};
@@ -90,6 +94,8 @@ Status ServerAgreement::compare(TimePoint now, const PeerServer& peer, bool has_
   const ServerReport& theirs = peer.report;
   if (stores_.size() >= kMaxKnownPeers) stores_.clear();
   if (theirs.store != 0) stores_[process] = theirs.store;
+  // A superseded node reports nothing but its marks.
+  if (!theirs.marks.counters.empty()) stores_.emplace(process, 0);
   // A node that has given way reaches no server, and keeps comparing the one that it has left.
   // node::StoreAdmission deals with another store.
   const bool can_compare =
@@ -162,10 +168,13 @@ std::vector<std::string> ServerAgreement::in_doubt(
   std::vector<std::string> addresses;
   for (const auto& [process, conflict] : conflicts_)
     addresses.push_back(conflict.peer.process.address);
-  // A member on the same server may not know of the commits that this node misses there.
+  const bool is_new = lease_.server.id != 0 && (!lease_.is_held() || has_just_reached_server());
+  // A member on the same server may not know of the commits that this node misses there, and this
+  // node needs the marks of each member once.
   for (const MemberProcess& member : members)
     if (!conflicts_.contains(member.key()) &&
-        (!lease_.server.is_complete || silence_of(now, member.key()) >= kDoubtAfter))
+        (!lease_.server.is_complete || (is_new && !stores_.contains(member.key())) ||
+         silence_of(now, member.key()) >= kDoubtAfter))
       addresses.push_back(member.address);
   return addresses;
 }
@@ -205,10 +214,11 @@ bool ServerAgreement::may_enter(const std::set<ProcessKey>& members) const {
   };
   const auto shares_server = [this](ProcessKey process) { return sharing_.contains(process); };
   // A starting node has not seen a failover, so is_comparing() does not hold it back. A member that
-  // stays away from this server may know of a commit that the others do not.
+  // stays away from this server may know of a commit that the others do not. So may one that renews
+  // there, because it also does that while it refuses the server.
   const auto may_object = [this](ProcessKey process) {
-    return lease_.record.find(process) != nullptr && !sharing_.contains(process) &&
-           reached_since_ + kComparisonTime > lease_.read_at;
+    if (sharing_.contains(process)) return !stores_.contains(process);
+    return lease_.record.find(process) != nullptr && has_just_reached_server();
   };
   return obstacle().empty() && std::ranges::none_of(members, may_object) &&
          (std::ranges::none_of(members, uses_store) || std::ranges::any_of(members, shares_server));

@@ -59,6 +59,7 @@ class GOAKT_INTERNAL_API ServerAgreement {
   };
 
   bool is_current(TimePoint now) const;
+  bool has_just_reached_server() const;
   bool is_comparing() const;
   void note_writes(const LeaseStatus& lease);
   // Counts the listed processes that are known to use this node's server.
@@ -76,6 +77,8 @@ class GOAKT_INTERNAL_API ServerAgreement {
   // When each process was last seen to use this node's server.
   std::map<ProcessKey, TimePoint> sharing_;
   // The stores that other processes have reported, also before this node has reached a server.
+  // Their marks have come with them. A process that has not examined a server yet can report
+  // neither.
   std::map<ProcessKey, std::uint64_t> stores_;
   std::map<ProcessKey, Conflict> conflicts_;
 };

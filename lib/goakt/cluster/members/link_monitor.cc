@@ -20,6 +20,8 @@ constexpr std::size_t kMaxContacts = 64;
 constexpr std::size_t kMaxServedChecks = 256;
 constexpr std::size_t kMaxLinksOfReport = 384;
 
+constexpr Duration kFirstComparisonInterval = std::chrono::milliseconds(100);
+
 bool has_id(const std::vector<LinkNode>& nodes, const std::string& id) {
   return std::ranges::count(nodes, id, &LinkNode::id) != 0;
 }
@@ -47,6 +49,9 @@ LinkMonitor::LinkMonitor(Clock& clock, Executor executor, Transport& transport,
       transport_(transport),
       options_(std::move(options)) {
   strand_->after(kLinkInterval, [this] { strand_->start(run()); });
+  if (options_.servers != nullptr)
+    strand_->after(kFirstComparisonInterval,
+                   [this] { strand_->start(compare_servers_at_start()); });
 }
 
 LinkMonitor::~LinkMonitor() {
@@ -81,7 +86,8 @@ coro::Task<> LinkMonitor::run() {
     rounds_chosen_ = reasons.empty() ? 0 : rounds_chosen_ + 1;
     if (rounds_chosen_ >= kRoundsToIsolate) isolate(reasons, peers());
     review_isolation();
-    compare_servers_in_doubt();
+    for (std::string& address : addresses_in_doubt())
+      strand_->start(tell(std::move(address), LinkMessage::Kind::members));
     // The discovery may no longer list an awaited seed, so only this would notice its end.
     std::set<std::string> addresses = contacts_;
     for (const auto& [address, awaited] : running_seeds_) addresses.insert(address);
@@ -234,12 +240,23 @@ std::string LinkMonitor::compare_servers(const LinkMessage& message, const LinkV
   return compared ? std::string() : compared.error().message();
 }
 
-void LinkMonitor::compare_servers_in_doubt() {
-  if (options_.servers == nullptr) return;
+std::vector<std::string> LinkMonitor::addresses_in_doubt() const {
+  if (options_.servers == nullptr) return {};
   std::vector<MemberProcess> members;
   for (const LinkNode& node : options_.view().members) members.push_back(process_of(node));
-  for (std::string& address : options_.servers->in_doubt(members))
-    strand_->start(tell(std::move(address), LinkMessage::Kind::members));
+  return options_.servers->in_doubt(members);
+}
+
+// Nodes that start together may join before they can report their marks, and each waits for those
+// of the others. The rounds of run() would delay their start.
+coro::Task<> LinkMonitor::compare_servers_at_start() {
+  for (const TimePoint end = strand_->now() + 2 * kLinkInterval; strand_->now() < end;) {
+    std::vector<coro::Pending<Result<std::optional<Answer>>>> answers;
+    for (const std::string& address : addresses_in_doubt())
+      answers.push_back(strand_->spawn(ask(address, LinkMessage::Kind::members)));
+    for (auto& answer : answers) static_cast<void>(co_await answer);
+    co_await strand_->sleep(kFirstComparisonInterval);
+  }
 }
 
 bool LinkMonitor::is_recent(const Heard& heard) const {

@@ -165,7 +165,8 @@ class GOAKT_INTERNAL_API LinkMonitor {
   bool is_recent(const Heard& heard) const;
   // Returns a value for Answer::conflict.
   std::string compare_servers(const LinkMessage& message, const LinkView& view);
-  void compare_servers_in_doubt();
+  std::vector<std::string> addresses_in_doubt() const;
+  coro::Task<> compare_servers_at_start();
 
   // -- As a member.
   bool is_probing() const;

@@ -6,6 +6,8 @@
 
 #include <chrono>
 #include <set>
+#include <utility>
+#include <vector>
 
 namespace goakt::cluster {
 namespace {
@@ -59,6 +61,7 @@ TEST_CASE_FIXTURE(StartingNode,
 
 TEST_CASE_FIXTURE(StartingNode,
                   "a member is in doubt only while the node reads its unchanged row") {
+  CHECK(compare(old_member));
   for (int second = 0; second < 4; ++second) read_lease(7, {});
   CHECK(agreement.in_doubt(now, {old_member.process}).size() == 1);
   read_lease(7, {}, 11, /*is_stale=*/true);
@@ -68,22 +71,26 @@ TEST_CASE_FIXTURE(StartingNode,
 }
 
 TEST_CASE_FIXTURE(StartingNode, "a node enters when all members share its server or could object") {
-  constexpr ProcessKey kFollower = 1;
-  constexpr ProcessKey kOther = 2;
-  const std::set<ProcessKey> members{kFollower, kOther};
+  const PeerServer other{{2, "n2:3320", "n2:3322"}, "n2", true, {.store = 1}};
+  REQUIRE(compare(old_member));
+  REQUIRE(compare(other));
+  const ProcessKey follower = old_member.process.key();
+  const ProcessKey absentee = other.process.key();
+  const std::set<ProcessKey> members{follower, absentee};
   std::int64_t renewals = 0;
   const auto read_renewals = [&](std::int64_t of_other) {
     now += std::chrono::seconds(1);
-    ++renewals;
+    std::vector<storage::LeaseRow> rows{{{follower}, ++renewals}, {{absentee}, of_other}};
+    if (absentee < follower) std::swap(rows[0], rows[1]);
     agreement.observe(now, {.state = LeaseState::waiting,
-                            .record = {.cluster = 5, .members = {{kFollower, 1}, {kOther, 2}}},
-                            .rows = {{{kFollower}, renewals}, {{kOther}, of_other}},
+                            .record = {.cluster = 5, .members = {{follower, 1}, {absentee, 2}}},
+                            .rows = rows,
                             .server = {.store = 1, .id = 11},
                             .read_at = now});
   };
   read_renewals(7);
   read_renewals(7);
-  CHECK(agreement.may_enter({kFollower}));
+  CHECK(agreement.may_enter({follower}));
   CHECK_FALSE(agreement.may_enter(members));
   SUBCASE("the other member follows") {
     read_renewals(8);
@@ -94,6 +101,19 @@ TEST_CASE_FIXTURE(StartingNode, "a node enters when all members share its server
     read_renewals(7);
   }
   CHECK(agreement.may_enter(members));
+}
+
+TEST_CASE_FIXTURE(StartingNode, "a node needs the marks of a member that renews on its server") {
+  PeerServer unexamined = old_member;
+  unexamined.has_started = false;
+  unexamined.report = {};
+  REQUIRE(compare(unexamined));
+  for (int renewals = 0; renewals < 10; ++renewals) read_lease(renewals, {});
+  CHECK_FALSE(agreement.may_enter({old_member.process.key()}));
+  CHECK(agreement.in_doubt(now, {old_member.process}).size() == 1);
+  REQUIRE(compare(old_member));
+  CHECK(agreement.may_enter({old_member.process.key()}));
+  CHECK(agreement.in_doubt(now, {old_member.process}).empty());
 }
 
 TEST_CASE_FIXTURE(StartingNode, "requests go only to the server on which the lease was last read") {
