@@ -14,6 +14,8 @@ goakt_command_test(NAME sim.goaktd SLOW TIMEOUT 900 COMMAND test_sim_goaktd)
 goakt_command_test(NAME sim.goaktd.indivisible-work SLOW TIMEOUT 900
   COMMAND test_sim_goaktd --even-and-indivisible-work --from 1 --sweep 4)
 goakt_command_test(NAME sim.goaktd.fresh LONG TIMEOUT 3600 COMMAND test_sim_goaktd --sweep 120 --fresh)
+# The order in which nodes start together decides who hears of the loss, and few seeds have a bad one.
+goakt_command_test(NAME sim.goaktd.lost-commit LONG TIMEOUT 3600 COMMAND test_sim_goaktd --failover-loses-commit --sweep 150 --fresh)
 foreach(load steady random periodic)
   goakt_command_test(NAME sim.goaktd.${load}-load LONG TIMEOUT 3600 COMMAND test_sim_goaktd --${load}-load --sweep 1 --fresh)
 endforeach()
