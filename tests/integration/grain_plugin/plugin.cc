@@ -51,7 +51,8 @@ class Counter final : public goakt::Actor {
     }
     // The amounts of a Call must arrive in their order.
     if (order.amount() > 1 && order.amount() != last_ + 1) value_ = -1'000'000;
-    last_ = order.amount();
+    // An ask that only reads may arrive among the tells of a later Call, which can overtake it.
+    if (order.amount() != 0) last_ = order.amount();
     value_ += order.amount();
     co_return total_of(value_, ctx);
   }
