@@ -127,7 +127,7 @@ bool read_field(const Field& field, T& value) {
     return codec::read_field(field, entry) && value.insert(std::move(entry)).second;
   } else {
     if (field.type() != Field::TYPE_LENGTH_DELIMITED) return false;
-    // Newer versions of protobuf return a view.
+    // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): newer protobuf has a view.
     std::string bytes(field.length_delimited());
     if constexpr (Text<T>)
       from_record_text(bytes, value);
