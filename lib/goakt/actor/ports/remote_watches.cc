@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <utility>
 #include <vector>
 
@@ -35,13 +36,34 @@ Address probe_address(const Address& actor) {
   return Address::parse(node + "/" + std::string(kNodeProbeName)).value_or(actor);
 }
 
+// A node that has joined the cluster since its watches began counts as reachable.
+void probe_nodes_of(const std::vector<std::shared_ptr<const RemoteActor>>& receivers,
+                    const RemoteWatches::IsMember& is_member, RemoteCommand command,
+                    Duration timeout,
+                    const std::function<void(const std::string& node, bool is_reachable)>& done) {
+  for (const auto& receiver : receivers) {
+    const std::string node(receiver->address.host_port());
+    if (is_member(node)) {
+      done(node, true);
+      continue;
+    }
+    receiver->route->command(
+        probe_address(receiver->address), command, timeout,
+        [done, node](const Status& probed) { done(node, probed || !is_silence(probed.error())); });
+  }
+}
+
+void report_lost_actor(const Pid& watcher, const Pid& actor) {
+  notify_terminated({watcher}, actor, actor.path(), PidAccess::cell(watcher)->system->clock.wall());
+}
+
 // Nothing would report the end of the actor, so it counts as ended, as when its node has failed.
 void on_watch_failed(const Pid& actor, const Pid& watcher, const Error& error) {
   if (error.is(ErrorCode::actor_not_found)) return notify_missing(actor, watcher);
   const System& system = *PidAccess::cell(watcher)->system;
   system.options.logger.warn("cannot watch a remote actor",
                              {{"actor", actor.path()}, {"reason", error.message()}});
-  notify_terminated({watcher}, actor, actor.path(), system.clock.wall());
+  report_lost_actor(watcher, actor);
 }
 
 // Some of the actors that one actor of this node watches.
@@ -72,10 +94,6 @@ void log_ended_watches(const std::vector<WatchesOfActor>& watches, std::string_v
   PidAccess::cell(watches.front().watcher)
       ->system->options.logger.warn("the watched actors of a node count as terminated",
                                     {{"peer", node}, {"watches", count}, {"reason", reason}});
-}
-
-void report_lost_actor(const Pid& watcher, const Pid& actor) {
-  notify_terminated({watcher}, actor, actor.path(), PidAccess::cell(watcher)->system->clock.wall());
 }
 
 // The node may only be cut off, and would then keep the watcher until the actor ends.
@@ -229,18 +247,8 @@ void RemoteWatches::probe_outsiders(System& system) {
         receivers.push_back(outsider.probed);
   }
   system.timers.after(kOutsiderProbeInterval, [this, &system] { probe_outsiders(system); });
-  for (const auto& receiver : receivers) {
-    const std::string node(receiver->address.host_port());
-    // It may have joined since the watch began.
-    if (is_member_(node)) {
-      on_outsider_probed(node, true);
-      continue;
-    }
-    receiver->route->command(probe_address(receiver->address), RemoteCommand::probe,
-                             kOutsiderProbeTimeout, [this, node](const Status& probed) {
-                               on_outsider_probed(node, probed || !is_silence(probed.error()));
-                             });
-  }
+  probe_nodes_of(receivers, is_member_, RemoteCommand::probe, kOutsiderProbeTimeout,
+                 std::bind_front(&RemoteWatches::on_outsider_probed, this));
 }
 
 void RemoteWatches::on_outsider_probed(std::string_view node, bool is_reachable) {
@@ -337,17 +345,8 @@ void RemoteWatches::probe_nodes(System& system) {
   }
   if (receivers.empty()) return;
   system.timers.after(kWatcherProbeInterval, [this, &system] { probe_nodes(system); });
-  for (const auto& receiver : receivers) {
-    const std::string node(receiver->address.host_port());
-    if (is_member_(node)) {
-      on_probed(node, true);
-      continue;
-    }
-    receiver->route->command(probe_address(receiver->address), RemoteCommand::flush,
-                             kWatcherProbeTimeout, [this, node](const Status& flushed) {
-                               on_probed(node, flushed || !is_silence(flushed.error()));
-                             });
-  }
+  probe_nodes_of(receivers, is_member_, RemoteCommand::flush, kWatcherProbeTimeout,
+                 std::bind_front(&RemoteWatches::on_probed, this));
 }
 
 void RemoteWatches::on_probed(const std::string& node, bool is_reachable) {
